@@ -102,7 +102,10 @@ export async function inVirtualTime<T>(
   onTestFinished(restore);
   const run = async () => {
     const ports = { engine: openMemoryEngine({ tables: STATE_TABLES }), runtime, logger: SILENT };
-    member = await Member.open({ ...DEFAULT_OPTIONS, ...options }, { ...ports, bootId: 1, jitterSeed: seed });
+    member = await Member.open(
+      { ...DEFAULT_OPTIONS, ...options },
+      { ...ports, bootId: 1, secret: new Uint8Array(32), jitterSeed: seed },
+    );
     return act({
       chance: Chance.stream(seed, "load"),
       client(roundTripMs, jitter = 0.2, limits) {

@@ -1,5 +1,5 @@
 /** A member on real sockets and clocks. */
-import { randomInt } from "node:crypto";
+import { randomBytes, randomInt } from "node:crypto";
 import type { AddressInfo } from "node:net";
 import { StoreError } from "@rookery/credentials";
 import { type StorageEngine, StorageError } from "@rookery/storage";
@@ -92,7 +92,12 @@ export async function startServer(
   engine: StorageEngine,
   options: StartOptions = {},
   logger: Logger = SILENT,
-  { audit, peers }: { readonly audit?: AuditLog | undefined; readonly peers?: OwnPeers | undefined } = {},
+  ports: {
+    readonly audit?: AuditLog | undefined;
+    readonly peers?: OwnPeers | undefined;
+    /** Like `peers`, for Rookery's own packages: while it returns true, sessions get ZooKeeper's passwords. */
+    readonly isTakingOver?: (() => boolean) | undefined;
+  } = {},
 ): Promise<RunningServer> {
   let checked: Partial<ServerOptions>;
   try {
@@ -101,7 +106,7 @@ export async function startServer(
     await engine.close();
     throw error;
   }
-  return startServerOn(RUNTIME, engine, checked, logger, { audit, peers });
+  return startServerOn(RUNTIME, engine, checked, logger, ports);
 }
 
 /** {@link startServer} with another clock. */
@@ -110,7 +115,7 @@ export async function startServerOn(
   engine: StorageEngine,
   options: Partial<ServerOptions>,
   logger: Logger,
-  { audit, peers: own }: Parameters<typeof startServer>[3] = {},
+  { audit, peers: own, isTakingOver }: Parameters<typeof startServer>[3] = {},
 ): Promise<RunningServer> {
   const ioThreads = usableThreads(options, logger);
   const memory = memoryOfProcess();
@@ -131,7 +136,8 @@ export async function startServerOn(
       await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, runtime, logger), runtime, logger);
     }
     const peers = own ?? (full.ensemble && (await meshOf(full, full.ensemble, engine, bootId, runtime, logger)));
-    const ports = { engine, runtime, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit, bounds, limits };
+    const random = { bootId, jitterSeed: randomInt(0, 2 ** 32), secret: randomBytes(32) };
+    const ports = { engine, runtime, logger, ...random, audit, isTakingOver, bounds, limits };
     // A replay may wait for disk space. No port is open yet, so nothing else would keep the process running.
     const keepAlive = setInterval(() => {}, 60_000);
     const opening = Member.open(full, peers === undefined ? ports : { ...ports, peers });

@@ -31,6 +31,8 @@ class HandNetwork extends PeerLinks {
   readonly followed = new Map<number, number>();
   /** The reason for which the connections would reject these members. */
   rejection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
+  /** The version of the peer protocol that a member is said to speak, if it is not the newest. */
+  readonly protocols = new Map<number, number>();
   private bulkBreaks = 0;
 
   constructor(runtime: HandRuntime) {
@@ -58,6 +60,7 @@ class HandNetwork extends PeerLinks {
         if (passed !== undefined && (!isBulk(passed) || this.bulkBreaks === bulkBreaks)) send(to, passed);
       },
       congested: () => false,
+      protocolOf: (other: number) => this.protocols.get(other),
       follow: (leader: number) => void this.followed.set(sid, leader),
       objectionToMembers: (members: readonly EnsembleMember[]) => this.rejection(members),
     });
@@ -253,7 +256,7 @@ export interface ClusterOptions {
   readonly observers?: number;
   readonly options?: Partial<Omit<ServerOptions, "ensemble">>;
   readonly ensemble?: Partial<EnsembleOptions>;
-  readonly ports?: Partial<Pick<MemberPorts, "logEntriesKept" | "limits" | "bounds" | "audit">>;
+  readonly ports?: Partial<Pick<MemberPorts, "logEntriesKept" | "limits" | "bounds" | "audit" | "isTakingOver">>;
   readonly logger?: Logger;
 }
 
@@ -447,7 +450,16 @@ export class Cluster {
         ...options,
         ensemble: { ...ENSEMBLE_DEFAULTS, sid, members: this.members, ...this.settings.ensemble, ...ensemble },
       },
-      { engine: seat.engine, runtime: this.runtimeOf(seat), logger, peers: port, bootId, jitterSeed: bootId, ...ports },
+      {
+        engine: seat.engine,
+        runtime: this.runtimeOf(seat),
+        logger,
+        peers: port,
+        bootId,
+        jitterSeed: bootId,
+        secret: Buffer.from(`${bootId}`.padEnd(32)),
+        ...ports,
+      },
     );
     let opened = false;
     opening.then(

@@ -225,7 +225,7 @@ export async function rig(
   const runtime = new HandRuntime();
   const opening = Member.open(
     { ...DEFAULT_OPTIONS, tickTimeMs: 1000, ...options },
-    { engine, runtime, logger: SILENT, bootId: 1, jitterSeed: 1, ...ports },
+    { engine, runtime, logger: SILENT, bootId: 1, jitterSeed: 1, secret: new Uint8Array(32), ...ports },
   );
   let open = false;
   const mark = () => {

@@ -139,6 +139,8 @@ export interface Member {
    * ports. 1 undoes it.
    */
   scaleConnectionLimits?(factor: number): void;
+  /** The takeover is finished, so ZooKeeper will not get the member's sessions back. */
+  onFinished?(): void;
   /** Stops at once, without a leadership transfer. */
   stop(): Promise<void>;
 }

@@ -32,6 +32,8 @@ import {
   nodeKey,
   rowOfFormat,
   rowOfUnconfirmedRoot,
+  sessionIn,
+  sessionValue,
   TABLE,
   TREE_FORMAT,
   unconfirmedRootIn,
@@ -59,6 +61,8 @@ export interface TreeSession {
   readonly id: bigint;
   /** The timeout granted at creation, in milliseconds. Only another creation of the same session changes it. */
   timeoutMs: number;
+  /** The hash of its password, if its creation had one. The digest leaves it out, because release 1.8 ignores it. */
+  readonly passwordHash: Uint8Array | undefined;
   /** The paths of the session's ephemerals. */
   readonly ephemerals: Set<string>;
 }
@@ -705,17 +709,23 @@ export class Tree {
    * Creates a session. If the session exists, only its timeout changes. That happens when two servers make the same
    * local session a global one. Source: ZooKeeper 3.9, LearnerSessionTracker.commitSession.
    */
-  createSession(id: bigint, timeoutMs: number): void {
-    const existing = this.sessions.get(id);
-    if (existing === undefined) {
+  createSession(id: bigint, timeoutMs: number, passwordHash?: Uint8Array): void {
+    let session = this.sessions.get(id);
+    if (session === undefined) {
       if (BigInt.asUintN(56, id) >= BigInt.asUintN(56, this.lastSession)) this.lastSession = id;
-      this.sessions.set(id, { id, timeoutMs, ephemerals: new TextSet() });
+      session = {
+        id,
+        timeoutMs,
+        passwordHash: passwordHash && Uint8Array.from(passwordHash),
+        ephemerals: new TextSet(),
+      };
+      this.sessions.set(id, session);
     } else {
-      this.digests.sum.countSession(id, existing.timeoutMs, -1);
-      existing.timeoutMs = timeoutMs;
+      this.digests.sum.countSession(id, session.timeoutMs, -1);
+      session.timeoutMs = timeoutMs;
     }
     this.digests.sum.countSession(id, timeoutMs, 1);
-    this.commits.markSession(id, timeoutMs);
+    this.commits.markSession(id, sessionValue(timeoutMs, session.passwordHash));
   }
 
   closeSession(id: bigint): void {
@@ -978,7 +988,7 @@ export class Tree {
     const all = { from: new Uint8Array(0), to: Buffer.alloc(32, 0xff) };
     this.store.scan(TABLE.session, all, (key, value) => {
       const id = Buffer.from(key).readBigInt64BE(0);
-      this.sessions.set(id, { id, timeoutMs: Buffer.from(value).readUInt32BE(0), ephemerals: new TextSet() });
+      this.sessions.set(id, { id, ...sessionIn(value), ephemerals: new TextSet() });
     });
     this.store.scan(TABLE.ephemeral, all, (key, value) => {
       const owner = Buffer.from(key).readBigInt64BE(0);

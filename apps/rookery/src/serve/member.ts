@@ -15,6 +15,7 @@ import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
 import { auditServerEvent, openAudit } from "./audit.ts";
+import { includeInReports } from "./diagnostics.ts";
 import { keepExitReasonIn } from "./log.ts";
 import { loadProviders } from "./providers.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
@@ -31,6 +32,8 @@ export interface TakeoverHooks {
   readonly engine: StorageEngine;
   /** The peer network of an observer of ZooKeeper, which prints its own start message. */
   readonly peers?: OwnPeers | undefined;
+  /** False once the takeover is finished. */
+  readonly isUnderWay: () => boolean;
   onStarted(server: RunningServer, ports: OperatorPorts): void;
 }
 
@@ -164,7 +167,7 @@ async function runOnce(
       engine,
       { ...options, dataDirectory: directory, logDirectory: engineOptions.logFolder, ensemble },
       logger,
-      { audit, peers: takeover?.peers },
+      { audit, peers: takeover?.peers, isTakingOver: takeover?.isUnderWay },
     );
     // The server may wait for its own name or port without end, so a signal must end that wait. The data on the disk is
     // consistent at all times.
@@ -175,6 +178,7 @@ async function runOnce(
     }
     server = started;
     onStarted?.(server, engine);
+    includeInReports(server);
     if (standaloneSources !== undefined) await answerOldServers(started, engine, standaloneSources, logger);
     const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs));
     control = await openControl(directory, backups).catch((error: Error) => {

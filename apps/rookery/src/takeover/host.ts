@@ -199,9 +199,11 @@ export async function startMember(
   // lengthen the pause.
   const { close } = engine;
   engine.close = async () => {};
+  let isFinished = false;
   const takeover = {
     engine,
     peers,
+    isUnderWay: () => !isFinished,
     onStarted: (server: RunningServer, ports: OperatorPorts) => onStarted({ server, ports }),
   };
   const ended = serveMember(configuration, logger, Promise.race([stopping, halted]), takeover).finally(() => {
@@ -226,6 +228,9 @@ export async function startMember(
     connectionFacts: () => connectionFactsOf(admin, configuration),
     commit: () => server.commit(),
     scaleConnectionLimits: (factor) => server.scaleConnectionLimits(factor),
+    onFinished() {
+      isFinished = true;
+    },
     async closePorts() {
       server.sendClientsAway();
       await ports.stop();

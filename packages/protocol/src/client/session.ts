@@ -61,8 +61,8 @@ export function firstSessionId(serverId: number, nowMs: number): SessionId {
 const LOWEST_LONG = -(2n ** 63n);
 
 /**
- * The password that lets a client resume its session: the first 16 bytes of `java.util.Random`, seeded with the id. It
- * is a checksum and no secret: everybody who knows the id can compute it, and so can every server.
+ * The password with which ZooKeeper lets a client resume its session: the first 16 bytes of `java.util.Random`, seeded
+ * with the id. It is a checksum and no secret: everybody who knows the id can compute it, and so can every server.
  */
 export function sessionPassword(id: bigint): Uint8Array {
   const password = new Uint8Array(16);

@@ -88,6 +88,7 @@ function transaction(message: rookery.Transaction.$Shape): void {
   }
   if (message.createSession != null) {
     const before = written();
+    if (message.createSession.passwordHash != null) bytes(message.createSession.passwordHash, 2);
     const timeoutMs = message.createSession.timeoutMs ?? 0;
     if (timeoutMs !== 0) {
       uint32(timeoutMs);

@@ -18,6 +18,7 @@ import { BUDGET } from "./base/time-slicing.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight-writes.ts";
+import type { LiveLimits } from "./clients/live-limits.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
@@ -58,6 +59,7 @@ export interface ApplierParts {
   readonly inFlight: InFlight;
   readonly writes: Writes;
   readonly commits: StateCommits;
+  readonly limits: LiveLimits;
   readonly throttle: RequestThrottle | undefined;
   readonly audit: Audit | undefined;
 }
@@ -373,12 +375,13 @@ export class Applier implements StateMachine {
   }
 
   /**
-   * Updates sessions, formats and metrics after a transaction was applied.
+   * Updates sessions, formats, limits and metrics after a transaction was applied.
    * @param client - The client that sent the request.
    */
   private afterApply(transaction: Transaction, client: Client | undefined): void {
     const { change } = transaction;
     this.decidedMs = transaction.timeMs;
+    this.parts.limits.onApplied(transaction);
     if (this.parts.base.insight.shouldSample) this.parts.base.insight.wrote(transaction);
     if (change.type === "multi") this.operationsInRun.add(change.operations.length);
     else if (change.type === "closeSession") this.operationsInRun.add(change.paths.length);

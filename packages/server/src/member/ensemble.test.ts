@@ -1037,7 +1037,7 @@ describe("a session that is resumed (§2.3 of the specification)", () => {
     expect(await cluster.ask(again, requests.exists(2, "/a"))).toEqual(["2: ok"]);
   });
 
-  it("a session is revalidated again when the leader did not answer in time", async () => {
+  it("no server declares a session expired while no quorum confirms the leader", async () => {
     const cluster = await Cluster.start({ ports: { limits: { counterMax: 20 } } });
     const [follower, other] = two(cluster.followers);
     const { leader } = cluster;
@@ -1055,10 +1055,9 @@ describe("a session that is resumed (§2.3 of the specification)", () => {
     const there = await cluster.connect(follower, { session: dead });
     const here = await cluster.connect(leader, { session: dead });
     await cluster.advance(100);
-    expect([there, here].map((client) => client.closed)).toEqual(["", "destroyed"]);
+    expect([there, here].map((client) => client.closed)).toEqual(["destroyed", "destroyed"]);
     cluster.network.pass = (message) => message;
     await cluster.advance(3000);
-    expect(there.closed).toBe("destroyed");
     await cluster.untilAllServe();
     const again = await cluster.connect(follower, { session: dead });
     await cluster.settle();
@@ -1072,22 +1071,28 @@ describe("a session that is resumed (§2.3 of the specification)", () => {
   ] as const)("a restarted follower does not judge %s by an answer to its earlier process", async (_, now, earlier) => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
-    const expired = await cluster.open(other, { timeoutMs: 4000 });
-    expired.disconnect();
-    await cluster.advance(12_000);
-    const sessions = { expired, live: await cluster.open(other, { timeoutMs: 40_000 }) };
     // The first answer arrives in the place of the second.
     const answers: PeerMessage[] = [];
-    cluster.network.pass = (message) => {
+    let lags = false;
+    cluster.network.pass = (message, _, to) => {
+      if (message.type === "append" && to === follower && lags) return undefined;
       if (message.type !== "revalidateReply") return message;
       return answers.push(message) === 1 ? undefined : answers[0];
     };
-    await cluster.connect(follower, { session: sessions[earlier] });
+    const resume = async (kind: "live" | "expired") => {
+      const session = await cluster.open(other, { timeoutMs: 40_000 });
+      // A follower asks about a session only if it has not applied its end.
+      lags = kind === "expired";
+      if (lags) await cluster.ask(session, requests.close(1));
+      return cluster.connect(follower, { session, timeoutMs: 40_000 });
+    };
+    await resume(earlier);
     await cluster.until(() => answers.length === 1);
     cluster.crash(follower);
+    lags = false;
     await cluster.restart(follower);
     await cluster.untilAllServe();
-    const back = await cluster.connect(follower, { session: sessions[now] });
+    const back = await resume(now);
     await cluster.until(() => answers.length === 2);
     await cluster.advance(3000);
     expect([back.take(), back.closed]).toEqual([[], "destroyed"]);

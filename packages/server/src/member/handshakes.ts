@@ -1,14 +1,14 @@
 /**
  * The client handshake: from the connect request to an open session, new or resumed.
- * **Invariant**: only the leader declares a session expired, and only after a quorum has confirmed its leadership and
- * its log up to that point is applied.
+ * **Invariant**: a global session is declared expired only after a quorum has confirmed the leader, and its log up to
+ * that point is applied.
+ *
+ * **Invariant**: a request to resume a session changes nothing before its password is checked.
  *
  * **Invariant**: when the first request of a resumed session is read, each write of its earlier connections has been
  * applied here or will never take effect.
  */
-import { timingSafeEqual } from "node:crypto";
 import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
-import { sessionPassword } from "@rookery/protocol/internal";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { DEFAULT_OPTIONS } from "../options.ts";
 import type { MemberContext } from "./base/context.ts";
@@ -20,10 +20,18 @@ import type { Forwarder } from "./roles/forwarder.ts";
 import type { LeaderRole } from "./roles/leader-role.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
+import { isPasswordOf, PASSWORD_BYTES } from "./sessions/passwords.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
 type Revalidate = Extract<PeerMessage, { type: "revalidate" }>;
+
+/** A client's request to resume a session. */
+interface Resumption {
+  readonly id: bigint;
+  readonly password: Uint8Array;
+  readonly timeoutMs: number;
+}
 
 /** What a connection is told when it gets its session. */
 interface SessionGrant {
@@ -90,7 +98,8 @@ export class Handshakes {
     if (!this.mayServe(client)) return;
     const timeoutMs = Math.min(Math.max(asked.timeoutMs, this.minTimeoutMs), this.maxTimeoutMs);
     if (asked.id === 0n) this.newSession(client, timeoutMs);
-    else this.resumeSession(client, asked.id, asked.password, timeoutMs);
+    else if (asked.password?.length !== PASSWORD_BYTES) this.expired(client);
+    else this.resumeSession(client, { id: asked.id, password: Uint8Array.from(asked.password), timeoutMs });
   }
 
   private isAdmitted(id: bigint): boolean {
@@ -153,7 +162,8 @@ export class Handshakes {
   }
 
   /** Resumes a session that the client opened on this server or on another. */
-  private resumeSession(client: Client, id: bigint, password: Uint8Array | null, timeoutMs: number): void {
+  private resumeSession(client: Client, asked: Resumption): void {
+    const { id } = asked;
     this.base.stats.metrics.connection_revalidate_count++;
     const known = this.sessions.all.get(id);
     // A session that is unknown here may be a global one from the other side of a partition. It has certainly expired
@@ -164,18 +174,35 @@ export class Handshakes {
       this.connections.drop(client, "a global session cannot be renewed without a quorum");
       return;
     }
-    if (!isPassword(id, password)) {
+    if (known?.tree !== undefined || known?.isLocal === true || this.role.isReadOnly) {
+      this.resumeKnown(client, asked);
+      return;
+    }
+    // The entry that creates the session, with the hash of its password, may still be on its way to this server.
+    client.state = "opening";
+    // mutation: await-password-hash
+    this.whenDecided(this.role.leading, id, (decided) => {
+      if (client.state === "closed") return;
+      if (decided) this.resumeKnown(client, asked);
+      else this.connections.drop(client, UNCONFIRMED);
+    });
+  }
+
+  /** Continues once this member is sure to know the session, if it exists. */
+  private resumeKnown(client: Client, asked: Resumption): void {
+    const known = this.sessions.all.get(asked.id);
+    if (known === undefined || !isPasswordOf(known, asked.password)) {
       this.expired(client);
       return;
     }
-    if (known?.client !== undefined) this.connections.drop(known.client, "the session moved to another connection");
-    if (known?.isLocal === true) {
-      this.sessions.renew(known, timeoutMs);
-      this.resume(client, known, timeoutMs, this.localGrant);
+    if (known.client !== undefined) this.connections.drop(known.client, "the session moved to another connection");
+    if (known.isLocal) {
+      this.sessions.renew(known, asked.timeoutMs);
+      this.resume(client, known, asked, this.localGrant);
     } else if (this.role.leading !== undefined) {
-      this.resumeHere(client, id, timeoutMs, this.role.leading);
+      this.resumeHere(client, asked, this.role.leading);
     } else if (this.role.forwarding !== undefined) {
-      this.askLeader(client, id, timeoutMs, this.role.forwarding);
+      this.askLeader(client, asked, this.role.forwarding);
     } else {
       this.expired(client);
     }
@@ -192,10 +219,11 @@ export class Handshakes {
     return { index: 0, isLogged: this.areMovesLogged && !this.role.isReadOnly };
   }
 
-  private resumeHere(client: Client, id: bigint, timeoutMs: number, leading: LeaderRole): void {
+  private resumeHere(client: Client, asked: Resumption, leading: LeaderRole): void {
+    const { id, timeoutMs } = asked;
     const { base, sessions, areMovesLogged: isLogged } = this;
     client.state = "opening";
-    const reopen = (valid: boolean | undefined) => this.reopen(client, valid, id, timeoutMs, { index: 0, isLogged });
+    const reopen = (valid: boolean | undefined) => this.reopen(client, valid, asked, { index: 0, isLogged });
     const revalidate = () => leading.revalidate(base.sid, id, timeoutMs, (isGranted) => reopen(isGranted || undefined));
     if (leading.expiry.mayResumeAtOnce(timeoutMs) && sessions.all.get(id)?.tree !== undefined && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
@@ -229,8 +257,9 @@ export class Handshakes {
    * without noticing, and its successor may have given the session to another server. So a quorum is asked first. Then
    * everything that the log held at that time is applied, because it may create the session or end it. A proposed close
    * may also never be committed. `then` gets false if there is no answer.
+   * @param leading - Undefined on a follower, which asks its leader.
    */
-  private whenDecided(leading: LeaderRole, id: bigint, then: (decided: boolean) => void): void {
+  private whenDecided(leading: LeaderRole | undefined, id: bigint, then: (decided: boolean) => void): void {
     this.replication.readIndex((index) => {
       this.base.turn.begin();
       if (index === undefined || this.role.leading !== leading) then(false);
@@ -246,36 +275,30 @@ export class Handshakes {
     });
   }
 
-  private askLeader(client: Client, id: bigint, timeoutMs: number, forwarding: Forwarder): void {
+  private askLeader(client: Client, asked: Resumption, forwarding: Forwarder): void {
     const { areMovesLogged: isLogged } = this;
     client.state = "opening";
-    forwarding.revalidate(id, timeoutMs, (valid, index) =>
-      this.reopen(client, valid, id, timeoutMs, { index, isLogged }),
+    forwarding.revalidate(asked.id, asked.timeoutMs, (valid, index) =>
+      this.reopen(client, valid, asked, { index, isLogged }),
     );
   }
 
   /** Completes the handshake once the session is revalidated. `valid` is undefined if the leader did not answer. */
-  private reopen(
-    client: Client,
-    valid: boolean | undefined,
-    id: bigint,
-    timeoutMs: number,
-    granted: SessionGrant,
-  ): void {
+  private reopen(client: Client, valid: boolean | undefined, asked: Resumption, granted: SessionGrant): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
-      this.connections.drop(client, "no leader confirmed whether the session has expired");
+      this.connections.drop(client, UNCONFIRMED);
       return;
     }
-    if (!valid) {
+    // The entry that closes the session may have been applied meanwhile.
+    const session = valid ? this.sessions.all.get(asked.id) : undefined;
+    if (session === undefined) {
       this.expired(client);
       return;
     }
-    // The entry that creates the session may still be on its way to this server.
-    const session = this.sessions.expect(id, timeoutMs);
     if (session.client !== undefined) this.connections.drop(session.client, "the session moved to another connection");
-    this.sessions.renew(session, timeoutMs);
-    this.resume(client, session, timeoutMs, granted);
+    this.sessions.renew(session, asked.timeoutMs);
+    this.resume(client, session, asked, granted);
   }
 
   /**
@@ -284,18 +307,23 @@ export class Handshakes {
    * session, so this member also awaits the outcome of its own writes.
    * @param granted - Its index is the session's last log entry, if the leader has named it.
    */
-  private resume(client: Client, session: ServerSession, timeoutMs: number, granted: SessionGrant): void {
+  private resume(
+    client: Client,
+    session: ServerSession,
+    { password, timeoutMs }: Resumption,
+    granted: SessionGrant,
+  ): void {
     const { open } = this.writes;
     const index = Math.max(granted.index, this.role.leading?.owners.of(session).lastIndex ?? 0);
     grant(client, session.isLocal ? granted : { ...granted, index });
     // mutation: resume-behind-writes
     if (open.oldestOf(session.high, session.low) === undefined && this.base.tree.applied.index >= index) {
-      this.admit(client, session, timeoutMs);
+      this.admit(client, session, timeoutMs, password);
       return;
     }
     // From now on the connection is closed if the session ends or moves.
     this.attach(client, session, "opening");
-    this.connectResponse(client, timeoutMs, session.id);
+    this.connectResponse(client, timeoutMs, session.id, password);
     open.whenSettled(session, () =>
       this.syncs.whenApplied(index, () => {
         if (client.state === "closed") return;
@@ -307,13 +335,14 @@ export class Handshakes {
   }
 
   private expired(client: Client): void {
-    this.connectResponse(client, 0, 0n);
+    this.connectResponse(client, 0, 0n, NO_PASSWORD);
     this.connections.finish(client);
   }
 
-  admit(client: Client, session: ServerSession, timeoutMs: number): void {
+  /** @param password - The one that the client has shown. A new session has none yet. */
+  admit(client: Client, session: ServerSession, timeoutMs: number, password?: Uint8Array): void {
     this.attach(client, session, "open");
-    this.connectResponse(client, timeoutMs, session.id);
+    this.connectResponse(client, timeoutMs, session.id, password ?? this.sessions.passwords.issued(session));
     // mutation: wake-after-handshake
     if (client.inbox.length > 0) this.connections.wakeups.wake(client);
   }
@@ -324,13 +353,13 @@ export class Handshakes {
     this.sessions.attach(session, client);
   }
 
-  private connectResponse(client: Client, timeoutMs: number, id: bigint): void {
+  private connectResponse(client: Client, timeoutMs: number, id: bigint, password: Uint8Array): void {
     const { out } = client;
     const frame = out.beginFrame();
     out.int(0);
     out.int(timeoutMs);
     out.long(id);
-    out.buffer(id === 0n ? NO_PASSWORD : sessionPassword(id));
+    out.buffer(password);
     if (client.dialect.speaksReadOnly) out.bool(this.role.isReadOnly);
     out.endFrame(frame);
     client.wrote();
@@ -342,9 +371,5 @@ function grant(client: Client, { index, isLogged }: SessionGrant): void {
   client.continuity = isLogged ? "open" : "unlogged";
 }
 
-const NO_PASSWORD = new Uint8Array(16);
-
-function isPassword(id: bigint, password: Uint8Array | null): boolean {
-  const right = sessionPassword(id);
-  return password?.length === right.length && timingSafeEqual(right, password);
-}
+const NO_PASSWORD = new Uint8Array(PASSWORD_BYTES);
+const UNCONFIRMED = "no leader confirmed whether the session has expired";

@@ -45,6 +45,7 @@ import { Role } from "./roles/role.ts";
 import { SessionReports } from "./roles/session-reports.ts";
 import { Syncs } from "./roles/syncs.ts";
 import { Voteless } from "./roles/voteless.ts";
+import { type PasswordPorts, Passwords } from "./sessions/passwords.ts";
 import { SessionTable } from "./sessions/table.ts";
 import { bootOf, coreConfigOf } from "./state/boot.ts";
 import { ClusterIdentity } from "./state/cluster-identity.ts";
@@ -65,7 +66,7 @@ import { Writes } from "./writes.ts";
 const RETRY_MS = 1000;
 const REPLACED = "a snapshot replaces the log that would show what became of its requests";
 
-export interface MemberPorts extends ContextPorts {
+export interface MemberPorts extends ContextPorts, PasswordPorts {
   /**
    * `bootId` is a random number from 1 to 2^53−1, new at each start. `jitterSeed` has 32 random bits for the timers'
    * jitter.
@@ -181,7 +182,9 @@ export class Member {
     this.spaceReports = new SpaceReports(base);
 
     const inFlight = new InFlight();
-    this.sessions = new SessionTable(base, (client, reason) => this.connections.drop(client, reason));
+    const isMember = (other: number) => membership.ensemble?.members.some((line) => line.sid === other) === true;
+    const passwords = new Passwords(base, ports, isMember);
+    this.sessions = new SessionTable(base, passwords, (client, reason) => this.connections.drop(client, reason));
     this.connections = new Connections(base, this.sessions);
     this.replies = new Replies(base, this.connections);
     this.role = new Role(base, replication);
@@ -207,7 +210,16 @@ export class Member {
     const lower = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes };
     this.failover = new Failover({ ...lower, writes });
     const parts = { ...lower, failover: this.failover };
-    this.applier = new Applier({ ...parts, replies, inFlight, writes, commits, throttle, audit });
+    this.applier = new Applier({
+      ...parts,
+      replies,
+      inFlight,
+      writes,
+      commits,
+      throttle,
+      audit,
+      limits: this.liveLimits,
+    });
     this.roleChanges = new RoleChanges({
       ...parts,
       snapshots,
@@ -244,6 +256,8 @@ export class Member {
     const { base, replication } = this;
     const { options, engine, runtime, logger, turn } = base;
     this.sessions.reload();
+    // mutation: limits-at-start
+    this.liveLimits.load();
     this.timers = [
       runtime.every(base.checkMs, () => turn.run(() => this.tick())),
       runtime.every(this.reports.intervalMs, () => turn.run(() => this.reports.report())),
@@ -292,7 +306,10 @@ export class Member {
         this.compactions.onMessage(from, message);
         roleChanges.onPeerMessage(from, message);
       },
-      onLinkUp: (sid) => this.reports.onLinkUp(sid),
+      onLinkUp: (sid) => {
+        this.sessions.passwords.onLinkUp(sid);
+        this.reports.onLinkUp(sid);
+      },
       onLinkDown: (sid) => roleChanges.onLinkDown(sid),
       onConfigurations: (configurations) => this.membership.connect(configurations, this.replication.role.canServe),
       // mutation: resume-on-capacity
@@ -353,7 +370,7 @@ export class Member {
     }
     base.stats.rotate(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();
-    this.pollLimits();
+    this.clientLimits.sweep();
     checkHealth(base, role, replication, connections, commits.committingMs);
     this.leaderless.tick();
     this.failover.tick();
@@ -374,10 +391,6 @@ export class Member {
     this.base.tree.resize(options.cacheBytesMax, replyCacheBytesMax);
   }
 
-  pollLimits(): void {
-    if (this.role.serving) this.liveLimits.poll();
-  }
-
   /** A snapshot has replaced the state. No client is served during the replacement, so none can notice it. */
   replaced(): void {
     const { base } = this;
@@ -390,6 +403,8 @@ export class Member {
     this.membership.reload();
     this.commits.forget();
     this.sessions.reload();
+    // mutation: limits-after-snapshot
+    this.liveLimits.load();
     this.endRecount = recountDigest(base);
     const { applied, nodeCount } = base.tree;
     base.logger.info(

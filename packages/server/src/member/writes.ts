@@ -116,9 +116,16 @@ export class Writes {
       leading.command(proposal);
       return;
     }
-    const body = Buffer.alloc(proposal.opcode === OpCode.createSession ? 4 : 0);
-    if (body.length > 0) body.writeInt32BE(session.timeoutMs);
+    const body = proposal.opcode === OpCode.createSession ? this.creationOf(session) : Buffer.alloc(0);
     (forwarding as Forwarder).write(proposal, session, proposal.identities, body);
+  }
+
+  /** The session's timeout, and then the hash of its password, if every leader can take one. */
+  private creationOf(session: ServerSession): Buffer {
+    const timeout = Buffer.alloc(4);
+    timeout.writeInt32BE(session.timeoutMs);
+    const hash = this.sessions.passwords.hashToLog(session);
+    return hash === undefined ? timeout : Buffer.concat([timeout, hash]);
   }
 
   /** Ends a session as if it had expired. Does nothing while this member cannot write, or if the session is ending. */

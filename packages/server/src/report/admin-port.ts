@@ -14,7 +14,7 @@ import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
 import { type AdminScope, type Permit, permitOf } from "./admin-authorization.ts";
-import { letters } from "./connections.ts";
+import { letters, publishedIdOf } from "./connections.ts";
 import { type ConsolePort, consolePortOf } from "./console-port.ts";
 import { closeConnection, type Ended, endSession, shedConnections, transferLeadership } from "./control.ts";
 import { type Asker, type Check, checksOf } from "./health.ts";
@@ -332,7 +332,7 @@ class ReportingPort implements AdminPort {
   }
 
   *connections(): Generator<ConnectionFacts> {
-    for (const client of this.member.connections.clients) yield connectionFacts(client);
+    for (const client of this.member.connections.clients) yield connectionFacts(client, this.idOf(client));
   }
 
   *sessions(): Generator<SessionFacts> {
@@ -341,7 +341,7 @@ class ReportingPort implements AdminPort {
       const { client } = session;
       const owner = member.role.leading?.owners.of(session).owner ?? 0;
       yield {
-        id: BigInt.asUintN(64, session.id),
+        id: member.sessions.publishedId(session.id),
         timeoutMs: session.timeoutMs,
         local: session.isLocal,
         client: client === undefined ? undefined : { address: client.transport.address, port: client.transport.port },
@@ -356,7 +356,7 @@ class ReportingPort implements AdminPort {
     const { member, report } = this;
     const { wallOffsetMs } = report;
     for (const [dueMs, sessions] of member.sessions.clock.sets())
-      yield [dueMs + wallOffsetMs, sessions.map(({ id }) => BigInt.asUintN(64, id))];
+      yield [dueMs + wallOffsetMs, sessions.map(({ id }) => member.sessions.publishedId(id))];
   }
 
   *learners(): Generator<LearnerFacts> {
@@ -389,7 +389,7 @@ class ReportingPort implements AdminPort {
         latencyMs,
         operation: letters(opcode),
         path,
-        session: BigInt.asUintN(64, zxidOf(sessionHigh, sessionLow)),
+        session: this.member.sessions.publishedId(zxidOf(sessionHigh, sessionLow)),
       }));
   }
 
@@ -399,14 +399,14 @@ class ReportingPort implements AdminPort {
   }
 
   *watchedPaths(): Generator<readonly [string, Iterable<bigint>]> {
-    for (const [path, watchers] of this.member.base.tree.watches.dataWatches()) yield [path, idsOf(watchers)];
+    for (const [path, watchers] of this.member.base.tree.watches.dataWatches()) yield [path, this.idsOf(watchers)];
   }
 
   *watchers(): Generator<readonly [bigint, readonly string[]]> {
     const { watches } = this.member.base.tree;
     for (const client of this.member.connections.clients) {
       const paths = watches.dataPathsOf(client);
-      if (paths.length > 0) yield [idOf(client), paths];
+      if (paths.length > 0) yield [this.idOf(client), paths];
     }
   }
 
@@ -500,6 +500,15 @@ class ReportingPort implements AdminPort {
   shedConnections(percentage: number): number {
     return shedConnections(this.member, percentage, Math.random);
   }
+
+  private idOf(client: Client): bigint {
+    return publishedIdOf(this.member, client);
+  }
+
+  private *idsOf(watchers: Iterable<Watcher>): Generator<bigint> {
+    // The member registers only its clients as watchers.
+    for (const watcher of watchers) yield this.idOf(watcher as Client);
+  }
 }
 
 const COUNTER_OF = {
@@ -512,7 +521,7 @@ const COUNTER_OF = {
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 
-function connectionFacts(client: Client): ConnectionFacts {
+function connectionFacts(client: Client, id: bigint): ConnectionFacts {
   const { transport, session } = client;
   return {
     address: transport.address,
@@ -527,7 +536,7 @@ function connectionFacts(client: Client): ConnectionFacts {
       session === undefined || client.state !== "open"
         ? undefined
         : {
-            id: BigInt.asUintN(64, session.id),
+            id,
             timeoutMs: session.timeoutMs,
             lastOperation: letters(client.stats.lastOpcode),
             lastXid: client.stats.lastXid,
@@ -539,15 +548,6 @@ function connectionFacts(client: Client): ConnectionFacts {
             maxLatencyMs: client.stats.maxLatencyMs,
           },
   };
-}
-
-function idOf({ session }: Client): bigint {
-  return session === undefined ? 0n : BigInt.asUintN(64, session.id);
-}
-
-function* idsOf(watchers: Iterable<Watcher>): Generator<bigint> {
-  // The member registers only its clients as watchers.
-  for (const watcher of watchers) yield idOf(watcher as Client);
 }
 
 function lastZxidOf(epochs: readonly EpochRow[], index: number): bigint {

@@ -5,12 +5,14 @@
 import { kinOf, OPERATION_CODES } from "@rookery/protocol/internal";
 import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
+import type { Member } from "../member/member.ts";
 import type { Transport } from "../runtime-interfaces.ts";
 import type { Report } from "./report.ts";
 
 export function cons({ member }: Report, asker: Client): string {
   let text = "";
-  for (const client of member.connections.clients) text += ` ${brief(client, asker)}${sessionFields(client)})\n`;
+  for (const client of member.connections.clients)
+    text += ` ${brief(client, asker)}${sessionFields(member, client)})\n`;
   return `${text}\n`;
 }
 
@@ -35,11 +37,16 @@ function brief(client: Client, asker: Client): string {
   return `${addressOf(transport)}[${interest}](queued=${waiting.length},recved=${stats.received},sent=${stats.sent}`;
 }
 
-function sessionFields(client: Client): string {
+/** The id under which reports show a connection's session, or 0 without one. */
+export function publishedIdOf({ sessions }: Member, { session }: Client): bigint {
+  return session === undefined ? 0n : sessions.passwords.publishedId(session);
+}
+
+function sessionFields(member: Member, client: Client): string {
   const { session } = client;
   if (session === undefined || client.state !== "open") return "";
   return [
-    `,sid=0x${hex64(session.high, session.low)}`,
+    `,sid=0x${publishedIdOf(member, client).toString(16)}`,
     `,lop=${letters(client.stats.lastOpcode)}`,
     `,est=${client.openedMs}`,
     `,to=${session.timeoutMs}`,

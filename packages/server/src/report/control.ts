@@ -11,7 +11,7 @@ export type Ended = "ended" | "unknown" | "elsewhere" | "not serving";
 /** Ends a session as if it had expired: its ephemerals go, and its client learns of it when it comes back. */
 export function endSession(member: Member, id: bigint): Ended {
   if (!member.role.serving || member.role.isReadOnly) return "not serving";
-  const session = member.sessions.all.get(BigInt.asIntN(64, id));
+  const session = member.sessions.findPublished(id);
   if (session?.state !== "open") return "unknown";
   if (member.role.leading === undefined && session.client === undefined) return "elsewhere";
   member.base.turn.begin();

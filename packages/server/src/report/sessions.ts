@@ -6,11 +6,11 @@
  * one by one.
  */
 import type { TreeSession } from "@rookery/tree";
-import { hex64, javaDate } from "../java-text.ts";
+import { javaDate } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inChunks, type Text } from "./chunks.ts";
-import { addressOf } from "./connections.ts";
+import { addressOf, publishedIdOf } from "./connections.ts";
 import type { Report } from "./report.ts";
 
 type Lines = Iterable<string>;
@@ -39,41 +39,45 @@ function* joined(...parts: readonly Lines[]): Generator<string> {
  */
 function sessions(member: Member, wallOffsetMs: number): readonly Lines[] {
   const { ensemble } = member.base.options;
-  if (ensemble === undefined) return [["Session "], sessionSets(member.sessions.clock, wallOffsetMs)];
+  if (ensemble === undefined) return [["Session "], sessionSets(member, member.sessions.clock, wallOffsetMs)];
   const local = ensemble.localSessions
-    ? [["Local Session "], sessionSets(member.sessions.localClock, wallOffsetMs)]
+    ? [["Local Session "], sessionSets(member, member.sessions.localClock, wallOffsetMs)]
     : [];
-  if (member.role.leading === undefined) return [...local, globalSessions([...member.base.tree.sessions.values()])];
+  if (member.role.leading === undefined)
+    return [...local, globalSessions(member, [...member.base.tree.sessions.values()])];
   return [
     ...local,
     [ensemble.localSessions ? "Global Session " : "Session "],
-    sessionSets(member.sessions.clock, wallOffsetMs),
+    sessionSets(member, member.sessions.clock, wallOffsetMs),
   ];
 }
 
-function* globalSessions(all: readonly TreeSession[]): Generator<string> {
+function* globalSessions(member: Member, all: readonly TreeSession[]): Generator<string> {
   yield `Global Sessions(${all.length}):\n`;
   for (const { id, timeoutMs } of all.toSorted((a, b) => (a.id < b.id ? -1 : 1)))
-    yield `${hexId(id)}\t${timeoutMs}ms\n`;
+    yield `${hexId(member, id)}\t${timeoutMs}ms\n`;
 }
 
-function hexId(id: bigint): string {
-  return `0x${BigInt.asUintN(64, id).toString(16)}`;
+function hexId({ sessions }: Member, id: bigint): string {
+  return `0x${sessions.publishedId(id).toString(16)}`;
 }
 
-function sessionSets(clock: Member["sessions"]["clock"], wallOffsetMs: number): Lines {
+function sessionSets(member: Member, clock: Member["sessions"]["clock"], wallOffsetMs: number): Lines {
   const sets = [...clock.sets()].map(([dueMs, due]) => [dueMs + wallOffsetMs, due] as const);
-  return expirySets(sets, ({ high, low }) => `0x${hex64(high, low)}`);
+  return expirySets(sets, ({ id }) => hexId(member, id));
 }
 
-function ephemerals({ base: { tree } }: Member): Lines {
-  return pathsByOwner([...tree.sessions.values()].filter((session) => session.ephemerals.size > 0));
+function ephemerals(member: Member): Lines {
+  return pathsByOwner(
+    member,
+    [...member.base.tree.sessions.values()].filter((session) => session.ephemerals.size > 0),
+  );
 }
 
-function* pathsByOwner(owners: readonly TreeSession[]): Generator<string> {
+function* pathsByOwner(member: Member, owners: readonly TreeSession[]): Generator<string> {
   yield `Sessions with Ephemerals (${owners.length}):\n`;
   for (const { id, ephemerals } of owners) {
-    yield `${hexId(id)}:\n`;
+    yield `${hexId(member, id)}:\n`;
     for (const path of ephemerals) yield `\t${path}\n`;
   }
 }
@@ -87,8 +91,8 @@ function connectionSets(member: Member, wallOffsetMs: number): Lines {
     if (set === undefined) sets.set(untilMs, [client]);
     else set.push(client);
   }
-  return expirySets([...sets], ({ transport, sessionHigh, sessionLow }) => {
-    return `ip: ${addressOf(transport)} sessionId: 0x${hex64(sessionHigh, sessionLow)}`;
+  return expirySets([...sets], (client) => {
+    return `ip: ${addressOf(client.transport)} sessionId: 0x${publishedIdOf(member, client).toString(16)}`;
   });
 }
 

@@ -32,9 +32,7 @@ export async function setLimits(member: Member, target: unknown, changes: unknow
   const timer = member.base.runtime.after(TIMEOUT_MS, () => session.destroy());
   try {
     await session.open();
-    const limits = await write(session, member.liveLimits.limits, target, changes);
-    member.base.turn.run(() => member.pollLimits());
-    return limits;
+    return await write(session, member.liveLimits.limits, target, changes);
   } finally {
     // A session that cannot be closed expires.
     await session.ask(OpCode.closeSession, undefined).catch(() => {});

@@ -3,10 +3,10 @@
  * specification §10.1.
  */
 import type { Watcher } from "@rookery/tree";
-import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inChunks, type Text } from "./chunks.ts";
+import { publishedIdOf } from "./connections.ts";
 import type { Report } from "./report.ts";
 
 export function wchs({ member }: Report): string {
@@ -18,11 +18,12 @@ export function wchc({ member }: Report): Text {
   return inChunks(pathsByClient(member));
 }
 
-function* pathsByClient({ connections: { clients }, base: { tree } }: Member): Generator<string> {
-  for (const client of clients) {
+function* pathsByClient(member: Member): Generator<string> {
+  const { tree } = member.base;
+  for (const client of member.connections.clients) {
     let isFirst = true;
     for (const path of tree.watches.eachDataPathOf(client)) {
-      if (isFirst) yield `${sessionOf(client)}\n`;
+      if (isFirst) yield `${sessionOf(member, client)}\n`;
       isFirst = false;
       yield `\t${path}\n`;
     }
@@ -34,16 +35,15 @@ export function wchp({ member }: Report): Text {
   return inChunks(clientsByPath(member));
 }
 
-function* clientsByPath({ base: { tree } }: Member): Generator<string> {
-  for (const [path, watchers] of tree.watches.dataWatches()) {
+function* clientsByPath(member: Member): Generator<string> {
+  for (const [path, watchers] of member.base.tree.watches.dataWatches()) {
     yield `${path}\n`;
-    for (const watcher of watchers) yield `\t${sessionOf(watcher)}\n`;
+    for (const watcher of watchers) yield `\t${sessionOf(member, watcher)}\n`;
   }
   yield "\n";
 }
 
 /** The member registers only its clients as watchers. */
-function sessionOf(watcher: Watcher): string {
-  const { sessionHigh, sessionLow } = watcher as Client;
-  return `0x${hex64(sessionHigh, sessionLow)}`;
+function sessionOf(member: Member, watcher: Watcher): string {
+  return `0x${publishedIdOf(member, watcher as Client).toString(16)}`;
 }

@@ -4,6 +4,7 @@
  * to the same port.
  */
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { sessionPassword } from "@rookery/protocol/internal";
 import { type Direction, Relay, type RelayOwner, type Reply } from "./relay.ts";
 
 /** Selects a reply by its request's opcode and session. A field that is left out matches any. */
@@ -29,6 +30,8 @@ interface Loss {
 }
 
 const HOST = "127.0.0.1";
+/** The gates of this process that listen. */
+const OPEN_GATES = new Set<Gate>();
 
 export class Gate implements RelayOwner {
   /**
@@ -41,6 +44,7 @@ export class Gate implements RelayOwner {
   paused = false;
   held: Direction | undefined;
   delayMs = 0;
+  readonly passwords = new Map<bigint, Uint8Array>();
   private readonly server: Server;
   private readonly relays = new Set<Relay>();
   private losses: Loss[] = [];
@@ -56,6 +60,7 @@ export class Gate implements RelayOwner {
       this.server.once("error", reject);
       this.server.listen({ port, host: HOST }, () => {
         this.server.off("error", reject);
+        OPEN_GATES.add(this);
         resolve();
       });
     });
@@ -68,6 +73,14 @@ export class Gate implements RelayOwner {
   /** The sessions of the connections, in the order in which these were made. */
   get sessions(): readonly bigint[] {
     return [...this.relays].map(({ session }) => session).filter((id) => id !== 0n);
+  }
+
+  /**
+   * The password of a session that has passed this gate, or another one, as in front of another server of the ensemble.
+   * Of any other session, only ZooKeeper's password is known.
+   */
+  passwordOf(id: bigint): Uint8Array {
+    return [this, ...OPEN_GATES].find((gate) => gate.passwords.has(id))?.passwords.get(id) ?? sessionPassword(id);
   }
 
   /** @param way - If it is given, only this direction is paused. */
@@ -104,6 +117,7 @@ export class Gate implements RelayOwner {
   }
 
   async close(): Promise<void> {
+    OPEN_GATES.delete(this);
     this.cancelLosses("the server was stopped before there was a reply to lose");
     const closed = new Promise<void>((resolve) => this.server.close(() => resolve()));
     await this.cut(undefined);

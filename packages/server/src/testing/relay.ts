@@ -3,7 +3,7 @@
  * of them to know the session, and which reply answers which request. The gate decides what goes wrong, and when.
  */
 import type { Socket } from "node:net";
-import { FrameSplitter, ProtocolError } from "@rookery/protocol/client";
+import { FrameSplitter, OpCode, ProtocolError } from "@rookery/protocol/client";
 
 /** What the relay asks the gate. */
 export interface RelayOwner {
@@ -21,6 +21,8 @@ export interface RelayOwner {
   /** Whether this reply gets lost, and the connection with it. The reply is to a request with a positive xid. */
   loses(reply: Reply): boolean;
   onClosed(relay: Relay): void;
+  /** The passwords of the sessions that were granted through the gate, until their clients close them. */
+  readonly passwords: Map<bigint, Uint8Array>;
 }
 
 /** The direction of bytes: what clients send, or what the server sends. */
@@ -41,7 +43,7 @@ interface DelayedOutput {
 }
 
 const INT32_MAX = 0x7fffffff;
-const CONNECT_RESPONSE_BYTES_MIN = 16;
+const CONNECT_RESPONSE_BYTES_MIN = 36;
 const REPLY_HEADER_BYTES = 16;
 
 export class Relay {
@@ -169,7 +171,7 @@ export class Relay {
     if (this.over) return true;
     if (!this.answered) {
       this.answered = true;
-      if (end - start >= CONNECT_RESPONSE_BYTES_MIN) this.session = buffer.readBigInt64BE(start + 8);
+      if (end - start >= CONNECT_RESPONSE_BYTES_MIN) this.onGranted(buffer, start);
     } else if (this.isLost(buffer, start, end)) {
       this.over = true;
       this.upstream.destroy();
@@ -183,13 +185,21 @@ export class Relay {
     return true;
   };
 
+  private onGranted(buffer: Buffer, start: number): void {
+    this.session = buffer.readBigInt64BE(start + 8);
+    const password = Uint8Array.from(buffer.subarray(start + 20, start + CONNECT_RESPONSE_BYTES_MIN));
+    if (this.session !== 0n) this.owner.passwords.set(this.session, password);
+  }
+
   private isLost(buffer: Buffer, start: number, end: number): boolean {
     if (end - start < REPLY_HEADER_BYTES) return false;
     const xid = buffer.readInt32BE(start);
     const opcode = this.opcodes.get(xid);
     if (opcode === undefined) return false;
     this.opcodes.delete(xid);
-    return this.owner.loses({ session: this.session, xid, opcode, error: buffer.readInt32BE(start + 12) });
+    const error = buffer.readInt32BE(start + 12);
+    if (opcode === OpCode.closeSession && error === 0) this.owner.passwords.delete(this.session);
+    return this.owner.loses({ session: this.session, xid, opcode, error });
   }
 
   private onUpstreamGone(): void {

@@ -18,7 +18,7 @@ import {
   requestHeader,
   Xid,
 } from "@rookery/protocol/client";
-import { authPacket, sessionPassword } from "@rookery/protocol/internal";
+import { authPacket } from "@rookery/protocol/internal";
 
 /**
  * How long to retry, in milliseconds. An attempt fails while the server has no leader, or if the client reconnects in
@@ -29,24 +29,34 @@ const RETRY_MS = 20;
 const REPLY_BYTES_MAX = 1 << 20;
 const TIMEOUT_MS = 30_000;
 
+interface Credentials {
+  readonly id: bigint;
+  readonly password: Uint8Array;
+}
+
 /**
  * Resolves when the session is closed and its ephemerals are gone.
  * @param port - Returns the server's port, and is asked before each try; undefined when the server does not run.
  * @param digests - Whether to show an identity of the digest scheme first, because the server demands one of everybody.
  * @throws Error if the server knows no such session, or cannot end it.
  */
-export async function endSession(port: () => number | undefined, id: bigint, digests: boolean): Promise<void> {
+export async function endSession(
+  port: () => number | undefined,
+  session: Credentials,
+  digests: boolean,
+): Promise<void> {
+  const { id } = session;
   const deadlineMs = performance.now() + RETRY_FOR_MS;
   for (let tries = 0; ; tries++) {
     const at = port();
     if (at === undefined)
       throw new Error(`session ${formatSessionId(id)} cannot be expired: the server is not running`);
-    const outcome = await tryToEnd(at, id, digests);
+    const outcome = await tryToEnd(at, session, digests);
     if (outcome === "ended") return;
     if (outcome === "unknown") {
       // An earlier try may have ended the session, and its reply was lost.
       if (tries > 0) return;
-      throw new Error(`the server knows no session ${formatSessionId(id)}`);
+      throw new Error(`the server knows no session ${formatSessionId(id)}, or it has not connected through a gate`);
     }
     if (performance.now() > deadlineMs)
       throw new Error(`session ${formatSessionId(id)} could not be ended: the server closes the connection`);
@@ -58,7 +68,7 @@ export async function endSession(port: () => number | undefined, id: bigint, dig
  * Sends handshake and close in one write. The server then processes them together, and the client cannot reconnect in
  * between.
  */
-function tryToEnd(port: number, id: bigint, digests: boolean): Promise<"ended" | "unknown" | "cut"> {
+function tryToEnd(port: number, { id, password }: Credentials, digests: boolean): Promise<"ended" | "unknown" | "cut"> {
   const socket = connect({ port, host: "127.0.0.1", noDelay: true });
   const splitter = new FrameSplitter(REPLY_BYTES_MAX);
   const handshake = {
@@ -66,7 +76,7 @@ function tryToEnd(port: number, id: bigint, digests: boolean): Promise<"ended" |
     lastZxidSeen: 0n,
     timeoutMs: TIMEOUT_MS,
     sessionId: id,
-    password: sessionPassword(id),
+    password,
     readOnly: false,
   };
   const auth = digests

@@ -46,7 +46,8 @@ export interface TestGate extends AsyncDisposable {
   /**
    * Ends the session as if its timeout had run out. Its ephemerals are deleted, watches fire, its connection is closed,
    * and its client learns of it when it comes back. Resolves when all that has happened, except for a client behind a
-   * pause. Rejects if the server knows no such session.
+   * pause. Rejects if the server knows no such session. On Rookery, the session must have connected through a test
+   * server or a gate of this process, since nobody else has seen its password.
    */
   expireSession(id: bigint): Promise<void>;
   /** Ends pauses, refusals and delays, and cancels losses that have not happened. It is meant for `afterEach`. */
@@ -132,7 +133,8 @@ export abstract class Gated {
 
   async expireSession(id: bigint): Promise<void> {
     checkSession("expireSession", id);
-    await endSession(() => this.innerPort, id, this.digests);
+    await endSession(() => this.innerPort, { id, password: this.gate.passwordOf(id) }, this.digests);
+    this.gate.passwords.delete(id);
     // The server has closed the connection, but the gate may not have noticed yet.
     if (!this.gate.paused) await this.gate.cut(id);
   }

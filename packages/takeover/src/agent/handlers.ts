@@ -88,7 +88,6 @@ function programHandlers({ host }: Context) {
   return {
     readRecord: () => readRecord(host.settings.dataDir),
     writeRecord: (record) => writeRecord(host.files, host.settings.dataDir, record),
-    removeRecord: () => removeRecord(host.files, host.settings.dataDir),
     rereadSettings: () => host.reread().then(() => host.settings),
     newSecret,
     checkStart: () => checkStart(host),
@@ -258,6 +257,10 @@ function memberHandlers({ host, deliver }: Context, held: SharedResources) {
   let running: Member | undefined;
   const member = () => opened(running);
   return {
+    async removeRecord() {
+      await removeRecord(host.files, host.settings.dataDir);
+      running?.onFinished?.();
+    },
     async startMember() {
       running = undefined;
       const started = await host.startMember(opened(held.engine));

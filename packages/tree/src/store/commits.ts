@@ -38,8 +38,8 @@ export class Commits {
   private committingRows = new Map<Znode, Growth>();
   /** Estimated bytes of the records and paths that no commit holds or is writing. */
   private nodeBytes = 0;
-  /** The timeouts of the sessions that changed. Undefined for those that ended. */
-  private dirtySessions = new Map<bigint, number | undefined>();
+  /** The records of the sessions that changed. Undefined for those that ended. */
+  private dirtySessions = new Map<bigint, Uint8Array | undefined>();
 
   constructor(store: BufferedStore, acls: AclRegister, cache: ZnodeCache, step: number) {
     this.store = store;
@@ -109,9 +109,9 @@ export class Commits {
     growth.bytes += sign * dataBytes;
   }
 
-  /** @param timeoutMs - Undefined for a session that has ended. */
-  markSession(id: bigint, timeoutMs: number | undefined): void {
-    this.dirtySessions.set(id, timeoutMs);
+  /** @param value - The session's record, or undefined if it has ended. */
+  markSession(id: bigint, value: Uint8Array | undefined): void {
+    this.dirtySessions.set(id, value);
   }
 
   /**
@@ -203,12 +203,7 @@ export class Commits {
       yield;
     }
     left = yield* this.acls.recordAll(left, this.step);
-    for (const [id, timeoutMs] of sessions) {
-      let value: Buffer | undefined;
-      if (timeoutMs !== undefined) {
-        value = Buffer.allocUnsafe(4);
-        value.writeUInt32BE(timeoutMs, 0);
-      }
+    for (const [id, value] of sessions) {
       changes.push({ table: TABLE.session, key: sessionKey(id), value });
       if (--left > 0) continue;
       left = this.step;

@@ -10,7 +10,7 @@ import type { StateReader } from "@rookery/storage";
 import { AclList, OPEN_ACL_BYTES } from "../acl.ts";
 import { decodeRecord, longNameOf, STAT, Znode } from "../znode.ts";
 import { ALL_KEYS, type Scanner } from "./scanner.ts";
-import { nameInKey, parentInKey, readId, TABLE } from "./schema.ts";
+import { nameInKey, parentInKey, readId, sessionIn, TABLE } from "./schema.ts";
 
 /** The sum modulo 2^53, in two lanes with separate hashes. Every integer of 53 bits is a safe one. */
 export class Digest {
@@ -156,7 +156,7 @@ export function* countState(state: StateReader, scanner: Scanner): Generator<und
     if (key[0] === 0) sum.countAcl(readId(Buffer.from(key), 1), value.subarray(4), 1);
   });
   yield* scanner.rows(state, TABLE.session, ALL_KEYS, (key, value) => {
-    sum.countSession(Buffer.from(key).readBigInt64BE(0), Buffer.from(value).readUInt32BE(0), 1);
+    sum.countSession(Buffer.from(key).readBigInt64BE(0), sessionIn(value).timeoutMs, 1);
   });
   return sum;
 }

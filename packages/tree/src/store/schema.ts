@@ -164,6 +164,20 @@ export function sessionKey(id: bigint): Buffer {
   return key;
 }
 
+/** A session's record: its timeout, and then the hash of its password, if it has one. */
+export function sessionValue(timeoutMs: number, passwordHash?: Uint8Array): Buffer {
+  const value = Buffer.alloc(4 + (passwordHash?.length ?? 0));
+  value.writeUInt32BE(timeoutMs, 0);
+  if (passwordHash !== undefined) value.set(passwordHash, 4);
+  return value;
+}
+
+/** Reads a {@link sessionValue}. The result holds a copy. */
+export function sessionIn(value: Uint8Array): { timeoutMs: number; passwordHash: Uint8Array | undefined } {
+  const passwordHash = value.length > 4 ? Uint8Array.from(value.subarray(4)) : undefined;
+  return { timeoutMs: Buffer.from(value).readUInt32BE(0), passwordHash };
+}
+
 export function ephemeralKey(owner: bigint, nodeId: number): Buffer {
   const key = Buffer.allocUnsafe(8 + ID_BYTES);
   key.writeBigInt64BE(owner);

@@ -20,7 +20,9 @@ import {
   parentInKey,
   readId,
   rowOfUnconfirmedRoot,
+  sessionIn,
   sessionKey,
+  sessionValue,
   TABLE,
 } from "./schema.ts";
 
@@ -55,7 +57,7 @@ export class StoredState {
     const bytes = Buffer.from(key.buffer, key.byteOffset, key.length);
     if (table === TABLE.acl && key[0] === 0) this.#lists.set(readId(bytes, 1), Uint8Array.from(value.subarray(4)));
     else if (table === TABLE.session) {
-      this.sessions.set(bytes.readBigInt64BE(0), Buffer.from(value).readUInt32BE(0));
+      this.sessions.set(bytes.readBigInt64BE(0), sessionIn(value).timeoutMs);
     }
   }
 
@@ -211,11 +213,11 @@ export function* rowsOfState({ root, sessions, consensus, unconfirmedRoot }: New
     }),
   );
   yield* sorted(
-    [...sessions].map(([id, timeoutMs]) => {
-      const value = Buffer.alloc(4);
-      value.writeUInt32BE(timeoutMs, 0);
-      return { table: TABLE.session, key: sessionKey(id), value };
-    }),
+    [...sessions].map(([id, timeoutMs]) => ({
+      table: TABLE.session,
+      key: sessionKey(id),
+      value: sessionValue(timeoutMs),
+    })),
   );
   yield* sorted(ephemerals);
   yield* sorted(due);

@@ -155,7 +155,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       for (const operation of change.operations) applyOperation(tree, operation, transaction, results);
       return;
     case "createSession":
-      tree.createSession(sessionIdOf(transaction), change.timeoutMs);
+      tree.createSession(sessionIdOf(transaction), change.timeoutMs, change.passwordHash);
       return;
     case "closeSession":
       closeSession(tree, sessionIdOf(transaction), change.paths);

@@ -209,10 +209,11 @@ export class Preparer {
     xid: number,
     index: number,
     timeMs: number,
+    passwordHash?: Uint8Array,
   ): Transaction {
     this.abortUnfinished();
     this.speculateSession(id, index, true);
-    return transactionOf(who, xid, timeMs, { type: "createSession", timeoutMs });
+    return transactionOf(who, xid, timeMs, { type: "createSession", timeoutMs, passwordHash });
   }
 
   /**

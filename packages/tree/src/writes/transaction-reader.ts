@@ -181,13 +181,15 @@ function setAcl(): SetAclChange {
 
 function createSession(): Change {
   let timeoutMs = 0;
+  let passwordHash: Uint8Array | undefined;
   const outer = input.enter();
   for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
     if (tag === 0x08) timeoutMs = input.uint32();
+    else if (tag === 0x12) passwordHash = input.view();
     else input.skip(tag);
   }
   input.leave(outer);
-  return { type: "createSession", timeoutMs };
+  return { type: "createSession", timeoutMs, passwordHash };
 }
 
 function closeSession(): Change {

@@ -55,6 +55,8 @@ export interface FailureChange {
 export interface CreateSessionChange {
   readonly type: "createSession";
   readonly timeoutMs: number;
+  /** Kept with a new session, for the server to check its client's password. */
+  readonly passwordHash?: Uint8Array | undefined;
 }
 
 export interface CloseSessionChange {

@@ -7,7 +7,7 @@ import {
   JuteWriter,
   OpCode,
 } from "@rookery/protocol/client";
-import { existsRequest, sessionPassword } from "@rookery/protocol/internal";
+import { existsRequest } from "@rookery/protocol/internal";
 import type { Story, World } from "../ensembles/world.ts";
 import { OPEN } from "../members/model.ts";
 import type { Wire } from "../members/wire.ts";
@@ -52,7 +52,7 @@ export class Connection {
         if (this.state !== "expired") this.state = "closed";
       },
     });
-    const password = session === 0n ? new Uint8Array(16) : sessionPassword(session);
+    const password = world.passwords.get(session) ?? new Uint8Array(16);
     const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeoutMs, sessionId: session, password };
     this.write((out) => connectRequest.encode(out, { ...hello, readOnly: acceptsReadOnly }));
   }
@@ -106,9 +106,10 @@ export class Connection {
 
   private onFrame(frame: Buffer): void {
     if (this.state === "connecting") {
-      const { timeoutMs, sessionId, readOnly } = connectResponse.decode(new JuteReader(frame, 0));
+      const { timeoutMs, sessionId, password, readOnly } = connectResponse.decode(new JuteReader(frame, 0));
       this.state = timeoutMs > 0 ? "open" : "expired";
       this.session = sessionId;
+      this.world.passwords.set(sessionId, Uint8Array.from(password ?? []));
       this.isReadOnly = readOnly === true;
       return;
     }

@@ -63,6 +63,8 @@ export class World implements Host {
   readonly links: Network;
   /** The peer mesh of each running server, by host. */
   readonly meshes = new Map<number, SimulatedMesh>();
+  /** The passwords that the servers have given to the stories' connections, by session. */
+  readonly passwords = new Map<bigint, Uint8Array>();
   readonly deadlines: Deadlines;
   readonly chance: Stream;
   readonly counts = {

@@ -252,6 +252,7 @@ export class Process {
       ...(peers && { peers }),
       bootId,
       jitterSeed: this.chance.next(),
+      secret: Buffer.from(`${bootId}`.padEnd(32)),
       logEntriesKept: plan.logEntriesKept,
       limits: plan.limits,
       bounds: plan.bounds,

@@ -718,6 +718,9 @@ export namespace rookery {
         /** CreateSession timeoutMs. */
         timeoutMs: number;
 
+        /** CreateSession passwordHash. */
+        passwordHash?: (Uint8Array|null);
+
         /**
          * Creates a new CreateSession instance using the specified properties.
          * @param [properties] Properties to set
@@ -773,6 +776,9 @@ export namespace rookery {
 
             /** CreateSession timeoutMs */
             timeoutMs?: (number|null);
+
+            /** CreateSession passwordHash */
+            passwordHash?: (Uint8Array|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -1308,6 +1308,15 @@ export const rookery = $root.rookery = (() => {
         };
 
         CreateSession.prototype.timeoutMs = 0;
+        CreateSession.prototype.passwordHash = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(CreateSession.prototype, "_passwordHash", {
+            get: $util.oneOfGetter($oneOfFields = ["passwordHash"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         CreateSession.create = function(properties) {
             return new CreateSession(properties);
@@ -1322,6 +1331,8 @@ export const rookery = $root.rookery = (() => {
                 throw $Error("max depth exceeded");
             if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
                 writer.uint32(8).uint32(message.timeoutMs);
+            if (message.passwordHash != null && $Object.hasOwnProperty.call(message, "passwordHash"))
+                writer.uint32(18).bytes(message.passwordHash);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -1364,6 +1375,13 @@ export const rookery = $root.rookery = (() => {
                             delete message.timeoutMs;
                         continue;
                     }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.passwordHash = reader.bytes();
+                        message._passwordHash = "passwordHash";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -1394,6 +1412,11 @@ export const rookery = $root.rookery = (() => {
             if (object.timeoutMs != null)
                 if ($Number(object.timeoutMs) !== 0)
                     message.timeoutMs = object.timeoutMs >>> 0;
+            if (object.passwordHash != null)
+                if (typeof object.passwordHash === "string")
+                    $util.base64.decode(object.passwordHash, message.passwordHash = $util.newBuffer($util.base64.length(object.passwordHash)), 0);
+                else if (object.passwordHash.length >= 0)
+                    message.passwordHash = object.passwordHash;
             return message;
         };
 
@@ -1409,6 +1432,8 @@ export const rookery = $root.rookery = (() => {
                 object.timeoutMs = 0;
             if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs"))
                 object.timeoutMs = message.timeoutMs;
+            if (message.passwordHash != null && $Object.hasOwnProperty.call(message, "passwordHash"))
+                object.passwordHash = options.bytes === $String ? $util.base64.encode(message.passwordHash, 0, message.passwordHash.length) : options.bytes === $Array ? $Array.prototype.slice.call(message.passwordHash) : message.passwordHash;
             return object;
         };
 

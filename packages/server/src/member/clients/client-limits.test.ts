@@ -297,10 +297,8 @@ describe("run-time limits", () => {
     await cluster.restart(other);
     await cluster.untilAllServe();
     const inForce = () => [follower, other, cluster.leader].map((sid) => cluster.member(sid).liveLimits.limits);
-    await cluster.advance(500);
     expect(inForce()).toEqual([good, good, good]);
     await cluster.ask(operator, ask.set(5, LIMITS_PATH, ""));
-    await cluster.advance(500);
     expect(inForce()).toEqual([{}, {}, {}]);
   });
 
@@ -331,10 +329,38 @@ describe("run-time limits", () => {
     cluster.crash(other);
     await cluster.restart(other);
     await cluster.untilAllServe();
-    await cluster.advance(500);
     for (const sid of [follower, other, cluster.leader]) {
       expect(cluster.member(sid).liveLimits.limits).toEqual({ "address:*": { watches: 0 }, server: { maxCnxns: 9 } });
       expect(await cluster.ask(await cluster.open(sid), requests.get(1, "/", true))).toEqual(["1: error -7"]);
     }
   });
+
+  // kills mutation: limits-follow-the-log
+  // kills mutation: limits-at-start
+  // kills mutation: limits-after-snapshot
+  it.each(["state", "log", "snapshot"])(
+    "stored limits apply to a server's first client: from its %s",
+    async (source) => {
+      const cluster = await Cluster.start({ ports: { logEntriesKept: 2 } });
+      const [late = 0] = cluster.followers;
+      if (source === "snapshot") cluster.crash(late);
+      let isSet = false;
+      void setLimits(cluster.member(cluster.leader), "address:*", { watches: 0 }).then(() => {
+        isSet = true;
+      });
+      await cluster.until(() => isSet);
+      if (source === "state") await cluster.stop(late);
+      else if (source === "log") cluster.crash(late);
+      else {
+        const writer = await cluster.open(cluster.leader);
+        await cluster.ask(writer, ...times(20, (n) => ask.set(n, "/", "")));
+        await cluster.rows(cluster.leader);
+      }
+      await cluster.restart(late);
+      await cluster.until(() => cluster.serves(late));
+      expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(source === "snapshot" ? 1 : 0);
+      expect(cluster.member(late).liveLimits.limits).toEqual({ "address:*": { watches: 0 } });
+      expect(await cluster.ask(await cluster.open(late), requests.get(1, "/", true))).toEqual(["1: error -7"]);
+    },
+  );
 });

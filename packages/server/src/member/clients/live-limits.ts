@@ -1,4 +1,9 @@
-/** Applies the run-time limits on this member. It polls their znode, so applying a write needs no hook. */
+/**
+ * Puts the run-time limits in force on this member.
+ *
+ * **Invariant**: the limits in force are those of the applied tree, so no client is served without them.
+ */
+import type { Transaction } from "@rookery/tree";
 import { STAT } from "@rookery/tree/internal";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits, SERVER_LIMITS } from "../../limits-document.ts";
@@ -20,11 +25,17 @@ export class LiveLimits {
     this.configured = { ...base.options };
   }
 
-  /** Must be called within a turn, and only while the member serves: no snapshot replaces the state then. */
-  poll(): void {
+  /** Must be called after each transaction. Most name their only znode, which spares them a lookup. */
+  onApplied({ change }: Transaction): void {
+    const isOfOneZnode = change.type === "setData" || change.type === "create" || change.type === "delete";
+    // mutation: limits-follow-the-log
+    if (!isOfOneZnode || change.path === LIMITS_PATH) this.load();
+  }
+
+  /** Must be called when a tree has been opened. */
+  load(): void {
     const { tree, logger } = this.base;
-    this.clients.sweep();
-    if (tree.busy) return;
+    if (this.base.isEnding) return;
     const node = tree.find(CONFIG_PATH)?.numChildren ? tree.find(LIMITS_PATH) : undefined;
     const zxid = node?.wire.readBigInt64BE(node.wire.length - STAT.bytes + STAT.mzxid) ?? 0n;
     if (zxid === this.zxid) return;

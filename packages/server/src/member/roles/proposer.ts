@@ -13,6 +13,7 @@ import type { InFlight } from "../clients/in-flight-writes.ts";
 import { reportAclTooLarge } from "../clients/limit-errors.ts";
 import { mayWrite } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
+import { PASSWORD_BYTES } from "../sessions/passwords.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
@@ -133,12 +134,13 @@ export class Proposer {
       return rejected(this.decideJoin(from, body));
     let session = this.sessionOf(from, sessionHigh, sessionLow);
     if (opcode === OpCode.createSession) {
-      if (body.length !== 4) return rejected(ErrorCode.MARSHALLINGERROR);
+      if (body.length !== 4 && body.length !== 4 + PASSWORD_BYTES) return rejected(ErrorCode.MARSHALLINGERROR);
       // A restarted server may not have seen its last session's creation yet, and may assign that id again. The client
       // is disconnected, and retries with a new id.
       if (session !== undefined) return rejected(ErrorCode.SESSIONEXPIRED);
       const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
-      session = this.sessions.expect(idOf(sessionHigh, sessionLow), timeoutMs);
+      const passwordHash = body.length > 4 ? Uint8Array.from(body.subarray(4)) : undefined;
+      session = this.sessions.expect(idOf(sessionHigh, sessionLow), timeoutMs, passwordHash);
       this.owners.assign(session, from);
       this.owners.nextGeneration(session);
       const creation = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
@@ -261,7 +263,8 @@ export class Proposer {
     const owner = this.owners.of(session).owner || this.base.sid;
     this.owners.assign(session, owner);
     this.owners.logged(session, owner);
-    return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, this.base.runtime.wallMs());
+    const hash = this.sessions.passwords.hashToLog(session);
+    return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, this.base.runtime.wallMs(), hash);
   }
 
   /** The entry that creates a session gives one that exists a new timeout. */

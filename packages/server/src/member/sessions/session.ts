@@ -24,6 +24,8 @@ export class MutableSession<Connection> implements Timed {
   client: Connection | undefined = undefined;
   /** What the tree knows of the session; undefined until its creation has been applied. */
   tree: TreeSession | undefined = undefined;
+  /** The hash of the password that the session's server has chosen for it. The log may leave it out. */
+  proposedHash: Uint8Array | undefined = undefined;
 
   constructor(id: bigint, scope: Scope, timeoutMs: number, heardMs: number) {
     this.id = id;
@@ -36,6 +38,11 @@ export class MutableSession<Connection> implements Timed {
 
   get gone(): boolean {
     return this.state === "gone";
+  }
+
+  /** Undefined for a public password: see `passwords.ts`. */
+  get passwordHash(): Uint8Array | undefined {
+    return this.tree === undefined ? this.proposedHash : this.tree.passwordHash;
   }
 
   get isLocal(): boolean {

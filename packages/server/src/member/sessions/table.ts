@@ -10,6 +10,7 @@ import type { MemberContext } from "../base/context.ts";
 import type { Reporter } from "../state/peer-lease.ts";
 import { SessionClock } from "./expiry-queue.ts";
 import { Owners } from "./owners.ts";
+import type { Passwords } from "./passwords.ts";
 import { MutableSession, type Scope, type Session } from "./session.ts";
 
 /** What only a leader knows of sessions. It is made and dropped with the role. */
@@ -33,6 +34,7 @@ export class SessionTable<Connection> {
   /** @param disconnect - Closes the connection of a session that has ended. */
   constructor(
     private readonly base: MemberContext,
+    readonly passwords: Passwords,
     private readonly disconnect: (client: Connection, reason: string) => void,
   ) {
     this.localClock = this.newClock();
@@ -86,18 +88,33 @@ export class SessionTable<Connection> {
     return !upgrading || (id >= this.firstId && !this.undecided.has(id));
   }
 
+  /** The id that a report may show for this one: see `passwords.ts`. The id of an ended session opens nothing. */
+  publishedId(id: bigint): bigint {
+    const session = this.sessions.get(BigInt.asIntN(64, id));
+    return session === undefined ? BigInt.asUintN(64, id) : this.passwords.publishedId(session);
+  }
+
+  /** Finds a session by its id, or by the alias that a report has shown. */
+  findPublished(id: bigint): Session<Connection> | undefined {
+    const isShownAs = (session: Session<Connection>) => this.passwords.publishedId(session) === BigInt.asUintN(64, id);
+    return this.sessions.get(BigInt.asIntN(64, id)) ?? [...this.sessions.values()].find(isShownAs);
+  }
+
   // ── From creation to end ───────────────────────────────────────────────────────────────────────────────────
 
   /** A client of this member asks for a new session. */
   open(scope: Exclude<Scope, "upgrading">, timeoutMs: number): Session<Connection> {
     const session = this.add(this.takeId(), scope, timeoutMs);
+    session.proposedHash = this.passwords.hashForNew(session.id);
     this.clockOf(session)?.add(session);
     return session;
   }
 
-  /** Finds a global session, or adds one whose creation has not been applied here yet. */
-  expect(id: bigint, timeoutMs: number): Session<Connection> {
-    return this.sessions.get(id) ?? this.add(id, "global", timeoutMs);
+  /** Another member asks this leader to create a session that is unknown here. */
+  expect(id: bigint, timeoutMs: number, passwordHash: Uint8Array | undefined): Session<Connection> {
+    const session = this.add(id, "global", timeoutMs);
+    session.proposedHash = passwordHash;
+    return session;
   }
 
   private add(id: bigint, scope: Scope, timeoutMs: number): MutableSession<Connection> {
@@ -109,7 +126,7 @@ export class SessionTable<Connection> {
   /** The entry that creates the session, or gives it a new timeout, has been applied. */
   created(id: bigint, timeoutMs: number): Session<Connection> {
     if (!this.sessions.has(id)) this.skipIds(id);
-    const session = mutable(this.expect(id, timeoutMs));
+    const session = this.sessions.get(id) ?? this.add(id, "global", timeoutMs);
     this.clockOf(session)?.remove(session);
     session.tree = this.base.tree.sessions.get(id);
     session.heardMs = this.base.turn.nowMs;
