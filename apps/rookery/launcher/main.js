@@ -33,12 +33,14 @@ require("node:v8").setFlagsFromString("--no-memory-reducer");
 require("node:v8").setFlagsFromString("--no-allocation-site-pretenuring");
 void import("./cli.mjs")
   .then(({ main }) => {
-    closeUnaskedDebugger();
+    setImmediate(closeUnaskedDebugger);
     return main({ mayRestart: isProgram() });
   })
   .catch(leave);
 
-/** A SIGUSR1 that came while Node itself was starting has opened the debugger. */
+/**
+ * A SIGUSR1 that came while Node itself was starting opens the debugger, at the latest when the event loop first polls.
+ */
 function closeUnaskedDebugger() {
   const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
   if (process.features.inspector && !/--inspect(-brk|-wait)?([= ]|$)/.test(flags)) require("node:inspector").close();
