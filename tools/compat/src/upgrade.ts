@@ -18,6 +18,7 @@ import { childrenOf, create, differences, dump } from "./data/tree.ts";
 import { HeldSession } from "./held-session.ts";
 import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
+import { expectNewSessionsToMove, expectSecretPasswords } from "./session-passwords.ts";
 
 const WRITERS = 4;
 /** The writers need not saturate the machine to have requests in flight. */
@@ -91,11 +92,15 @@ async function upgradeEnsemble(context: Context, upgrade: Upgrade): Promise<void
 
   async function afterRestart(restarts: number): Promise<void> {
     await Promise.all(load.sessions.map((session) => session.returnHome()));
+    if (restarts < servers.length) await expectNewSessionsToMove(context, ports);
     // The leader now has a follower of each release.
     if (hasDefaults && restarts === 1) await outlastSession(context, ports, timeoutMs);
   }
   const steps = {
-    "rolling upgrade": () => roll(context, servers, rookery(mainOf(context.root)), afterRestart),
+    "rolling upgrade": async () => {
+      await roll(context, servers, rookery(mainOf(context.root)), afterRestart);
+      await expectSecretPasswords(context, ports);
+    },
     "disk replacement": () => replaceDisk(servers),
     "rolling rollback": () => roll(context, servers, earlier, afterRestart),
   };
