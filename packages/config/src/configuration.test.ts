@@ -59,8 +59,8 @@ describe("the case of a value", () => {
     expect(accepted({ file: `dataDir=/data\n${key}=${text}` }).values).toMatchObject({ [key]: value });
   });
 
-  it("skipACL is case-sensitive, as in ZooKeeper, so YES leaves the ACLs on", () => {
-    expect(accepted({ file: "dataDir=/data\nskipACL=YES" }).values.skipACL).toBe("no");
+  it("skipACL is case-sensitive, as in ZooKeeper, so YES is refused", () => {
+    expect(refused("skipACL=YES")).toEqual(["zoo.cfg:1 | skipACL = YES | must be yes or no"]);
   });
 });
 
@@ -135,7 +135,7 @@ describe("the server's options", () => {
         DigestAuthenticationProvider.superDigest=super:xQJmxLMiHGwaqBvst5y6rkB6HQs=
         DigestAuthenticationProvider.digestAlg=SHA-256
         enforce.auth.enabled=true
-        enforce.auth.schemes=digest, ip
+        enforce.auth.schemes=super, x509
         4lw.commands.whitelist=ruok, mntr
         reconfigEnabled=true
         cacheBytesMax=1g
@@ -163,7 +163,7 @@ describe("the server's options", () => {
       digestEnabled: false,
       superDigest: "super:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
       digestAlgorithm: "sha256",
-      enforceAuthSchemes: ["digest", "ip"],
+      enforceAuthSchemes: ["super", "x509"],
       fourLetterWords: ["ruok", "mntr"],
       reconfigEnabled: true,
       cacheBytesMax: 1_073_741_824,
@@ -278,7 +278,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
       expect.stringContaining("name a key store and a trust store"),
       expect.stringContaining("to the certificate"),
     ]);
-    expect(refused("ssl.keyStore.location=/k\nssl.enabledProtocols=SSLv3")).toHaveLength(1);
+    expect(refused("ssl.enabledProtocols=SSLv3")).toHaveLength(1);
   });
 
   it("contradictory settings are refused", () => {
@@ -291,10 +291,6 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
     expect(refused("outputBytesPause=2m\noutputBytesMax=1m")).toEqual([
       "zoo.cfg:1 | outputBytesPause = 2m | must not exceed outputBytesMax (1048576)",
     ]);
-  });
-
-  it("skipACL=true fails with strictConfig, since ZooKeeper knows only yes", () => {
-    expect(refused("skipACL=true\nstrictConfig=true")).toEqual(["zoo.cfg:1 | skipACL = true | must be yes or no"]);
   });
 
   it("a problem with a secret value is marked as secret", () => {
@@ -319,7 +315,7 @@ describe("ZooKeeper's other keys", () => {
       autopurge.purgeInterval=1
       metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
       admin.serverPort=0
-      zookeeper.admin.enableServer=true
+      admin.enableServer=true
       serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
       quorumListenOnAllIPs=true
       authProvider.1=org.apache.zookeeper.server.auth.DigestAuthenticationProvider
@@ -690,12 +686,8 @@ describe("environment variables", () => {
 
 describe("values that ZooKeeper starts with", () => {
   it.each([
-    ["skipACL", "true", "no"],
     ["leaderServes", "false", "yes"],
-    ["audit.enable", "yes", false],
-    ["admin.enableServer", "no", true],
-    ["DigestAuthenticationProvider.enabled", "no", false],
-    ["ssl.hostnameVerification", "yes", true],
+    ["extendedTypesEnabled", "yes", false],
     ["maxCnxns", "0x10", 16],
     ["jute.maxbuffer", "4M", undefined],
   ] as const)("%s=%s counts as %s with a warning, and is refused as a flag", (key, text, value) => {
@@ -736,16 +728,7 @@ describe("values that ZooKeeper starts with", () => {
 });
 
 describe("a name that ZooKeeper ignores", () => {
-  it("a name that ZooKeeper ignores never switches ACLs off", () => {
-    const { values, withoutEffect } = accepted({
-      file: "zookeeper.skipACL=yes",
-      variables: { JVMFLAGS: "-DskipACL=yes" },
-    });
-    expect(values).toEqual({});
-    expect(withoutEffect.map(({ key }) => key)).toEqual(["-DskipACL", "zookeeper.skipACL"]);
-  });
-
-  it("any other name that ZooKeeper ignores applies with a warning, and does not stop the start", () => {
+  it("a name that ZooKeeper ignores applies with a warning if its setting is not protective", () => {
     expect(accepted({ file: "zookeeper.maxCnxns=8\nzookeeper.emulate353TTLNodes=true" })).toMatchObject({
       values: { maxCnxns: 8 },
       warnings: [

@@ -4,9 +4,9 @@
  * location and the allowed values. `read-settings.ts` reads the files and the environment.
  */
 
-import { closest } from "@rookery/protocol/internal";
-import { checkEnforcedSchemes, crossCheck } from "./cross-checks.ts";
+import { crossCheck } from "./cross-checks.ts";
 import { checkDataDirectory, checkLogDirectory } from "./data-directory.ts";
+import { checkProtections } from "./incomplete-protections.ts";
 import {
   type Assignment,
   type ConfigurationInput,
@@ -18,16 +18,17 @@ import {
   problem,
 } from "./input.ts";
 import { resolveSasl, type SaslConfiguration } from "./jaas.ts";
-import { familyOf, isRemoved, isSetting, removedKey, securityOf, unknownKey, wouldProtect } from "./keys.ts";
+import { familyOf, isRemoved, misspeltProtection, removedKey, suggestionFor, unknownKey } from "./keys.ts";
+import { isProtective } from "./protections.ts";
 import { type Ensemble, resolveEnsemble } from "./resolve-ensemble.ts";
 import { Selection } from "./selection.ts";
-import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
+import { isSetting, SETTING_KEYS, type SettingKey, type Values } from "./settings.ts";
 import { fromVariables } from "./sources/environment.ts";
 import { fromFile } from "./sources/file.ts";
 import { fromFlags } from "./sources/flags.ts";
 import { fromJvm, jvmOf } from "./sources/jvm.ts";
-import { isPropertyName } from "./system-properties.ts";
-import { classifyZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
+import { isOnlyProperty, isPropertyName } from "./system-properties.ts";
+import { classifyZookeeperKey } from "./zookeeper-keys.ts";
 
 export interface Configuration {
   readonly values: Values;
@@ -63,7 +64,7 @@ export function configureSome(
   input: ConfigurationInput,
   keys: readonly SettingKey[],
 ): { readonly values: Values; readonly problems: readonly Problem[] } {
-  const names = new Set<string | undefined>(keys.flatMap((key) => [key, variableOf(key)]));
+  const names = new Set<string | undefined>(keys);
   // A problem without a key is one of a file: a line that cannot be parsed, or a missing myid.
   const isUsed = ({ key, near }: Problem) => key === "" || isRemoved(key) || names.has(key) || names.has(near);
   const { findings, settled } = settleAll(sourcesOf(input, keys), input);
@@ -88,16 +89,11 @@ function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETT
 }
 
 /**
- * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and security
- * does not depend on it. So does one that ZooKeeper never reads, because it has no key store or JAAS file to apply it
- * to.
+ * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and no protection
+ * depends on it.
  */
 function isIgnorable({ key, near, source }: Problem, values: Values): boolean {
-  if (values.strictConfig === true || source === "flag" || source === "variable" || isRemoved(key)) return false;
-  const [, store] = /^(ssl\.(?:quorum\.)?)/.exec(key) ?? [];
-  const needed = key === "security.auth_to_local" ? "java.security.auth.login.config" : `${store}keyStore.location`;
-  if (isSetting(key) && isSetting(needed) && values[needed] === undefined) return true;
-  return source === "jvm" && securityOf(near ?? key) === undefined;
+  return source === "jvm" && values.strictConfig !== true && !isRemoved(key) && !isProtective(near ?? key);
 }
 
 function settleAll(sources: Sources, input: ConfigurationInput) {
@@ -131,8 +127,10 @@ function* settle({ list, properties }: Sources, input: ConfigurationInput): Gene
   const lines: Assignment[] = [];
   for (const heard of list) {
     if ("type" in heard) yield heard;
-    else if (isSetting(heard.key)) yield* chosen.offer(heard.key, heard);
-    else if (familyOf(heard.key) !== undefined) lines.push(heard);
+    else if (isSetting(heard.key)) {
+      yield* checkOverriddenProperty(chosen.origins.get(heard.key), heard);
+      yield* chosen.offer(heard.key, heard);
+    } else if (familyOf(heard.key) !== undefined) lines.push(heard);
     else yield removedKey(heard) ?? classifyOtherKey(heard);
   }
   yield* checkDataDirectory(input, chosen);
@@ -140,16 +138,22 @@ function* settle({ list, properties }: Sources, input: ConfigurationInput): Gene
   const { ensemble, numbered } = yield* resolveEnsemble(input, lines, chosen);
   const logins = yield* resolveSasl(input, chosen, properties, ensemble !== undefined);
   yield* crossCheck(chosen, ensemble !== undefined);
-  yield* checkEnforcedSchemes(chosen, logins);
+  yield* checkProtections(chosen, ensemble, logins, properties);
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };
+}
+
+/** A line of zoo.cfg that ZooKeeper ignores must not replace the JAAS file or krb5.conf that it uses. */
+function* checkOverriddenProperty(before: Assignment | undefined, given: Assignment): Generator<Finding> {
+  const { key, source, value } = given;
+  if (before?.source !== "jvm" || source !== "file" || before.value === value) return;
+  if (isOnlyProperty(key) && isProtective(key))
+    yield problem(given, `contradicts -D${key} (${before.place}), which is the one that ZooKeeper reads: remove one`);
 }
 
 function classifyOtherKey(given: Assignment): Finding {
   const verdict = classifyZookeeperKey(given.key, given.value);
-  if (verdict === undefined) {
-    const numbered = NUMBERED_KEYS.map((family) => `${family}${/\.\d+$/.exec(given.key)?.[0] ?? ".N"}`);
-    return unknownKey(given, closest(given.key, [...SETTING_KEYS, ...ZOOKEEPER_KEYS, ...numbered]));
-  }
+  if (verdict === undefined || misspeltProtection(given.key) !== undefined)
+    return unknownKey(given, suggestionFor(given.key));
   if (verdict.type === "refuse") return problem({ ...given, secret: isSecret(given.key) }, verdict.message);
   if (verdict.type === "warn") return { ...verdict.warning, text: `${verdict.warning.text} (${given.place})` };
   const { type: _, ...why } = verdict;
@@ -162,13 +166,8 @@ function byKind(findings: readonly Finding[], values: Values) {
   const doubts: Problem[] = [];
   const withoutEffect: Assignment[] = [];
   const notices: Notice[] = [];
-  // If the key of the data directory is misspelt, the server must not use the default directory instead. ZooKeeper has
-  // never started with our variables, so the server does not start without a protection that is misspelt there.
-  const isRefused = ({ near, value, source }: Problem) => {
-    const meant = SETTING_KEYS.find((key) => near === key || near === variableOf(key));
-    const isUnprotected = source === "variable" && wouldProtect(meant, value) && values[meant] === undefined;
-    return strictConfig === true || isUnprotected || (dataDir === undefined && meant === "dataDir");
-  };
+  // If the key of the data directory is misspelt, the server must not use the default directory instead.
+  const isRefused = ({ near }: Problem) => strictConfig === true || (dataDir === undefined && near === "dataDir");
   for (const finding of findings) {
     if (finding.type === "problem") problems.push(finding.problem);
     else if (finding.type === "idle") withoutEffect.push(finding.given);

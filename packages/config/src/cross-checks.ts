@@ -3,7 +3,6 @@
 import { closest } from "@rookery/protocol/internal";
 import { FOUR_LETTER_WORDS } from "@rookery/server/internal";
 import { type Finding, warning } from "./input.ts";
-import type { SaslConfiguration } from "./jaas.ts";
 import type { Selection } from "./selection.ts";
 import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
 import { DEFAULT_ENGINE } from "./settings/general.ts";
@@ -27,12 +26,6 @@ export function* crossCheck(chosen: Selection, ensemble: boolean): Generator<Fin
     yield* chosen.blame(
       guilty,
       `leaves no session timeout: the shortest would be ${least} ms and the longest ${most} ms`,
-    );
-  }
-  if (values["enforce.auth.enabled"] === true && values["enforce.auth.schemes"] === undefined) {
-    yield* chosen.blame(
-      "enforce.auth.enabled",
-      "requires enforce.auth.schemes, the schemes with which clients must authenticate",
     );
   }
   const words = chosen.origins.get("4lw.commands.whitelist");
@@ -59,34 +52,6 @@ export function* crossCheck(chosen: Selection, ensemble: boolean): Generator<Fin
   if (pause !== undefined && limit !== undefined && pause > limit) {
     yield* chosen.blame("outputBytesPause", `must not exceed outputBytesMax (${limit})`);
   }
-}
-
-/** A server that requires authentication must offer a way to authenticate. */
-export function* checkEnforcedSchemes(chosen: Selection, { sasl, providers }: SaslConfiguration): Generator<Finding> {
-  const { values } = chosen;
-  const hasSasl = sasl?.users !== undefined || sasl?.kerberos !== undefined;
-  if (values.sessionRequireClientSASLAuth === true && !hasSasl) {
-    const key = "java.security.auth.login.config";
-    const lack =
-      values[key] === undefined ? `${key}, which defines the credentials` : "users or a keytab in the JAAS file";
-    yield* chosen.blame("sessionRequireClientSASLAuth", `needs ${lack}`);
-  }
-  const schemes = values["enforce.auth.schemes"];
-  // The schemes of other providers are known once the server has loaded them, and it checks the names then.
-  if (schemes === undefined || values["enforce.auth.enabled"] !== true || providers.length > 0) return;
-  const usable: Readonly<Record<string, boolean>> = {
-    digest: values["DigestAuthenticationProvider.enabled"] !== false,
-    ip: true,
-    sasl: hasSasl,
-    x509: values["ssl.keyStore.location"] !== undefined && values["ssl.clientAuth"] !== "none",
-    super: true,
-    ensemble: false,
-  };
-  const unknown = schemes.find((scheme) => !Object.hasOwn(usable, scheme));
-  if (unknown !== undefined)
-    yield* chosen.blame("enforce.auth.schemes", `names ${unknown}, which is none of digest, ip, sasl and x509`);
-  else if (!schemes.some((scheme) => usable[scheme]))
-    yield* chosen.blame("enforce.auth.schemes", "names no scheme that is configured, so no client could authenticate");
 }
 
 function positive(value: number | undefined): number | undefined {

@@ -56,8 +56,10 @@ describe("dataDir", () => {
     expect(classify({ file: "dataDir=D:\\zk\\\nclientPort=2182" })).toMatch(/^refused: .* Write D:\/zk\/$/);
   });
 
-  it("a dataDir with a trailing comment causes a warning", () => {
-    expect(classify({ file: "dataDir=/data # the fast disk" })).toMatch(/^warning: .* a # after a value is/);
+  it("a dataDir with a trailing comment is refused, unless that directory holds data", () => {
+    const file = "dataDir=/data # the fast disk";
+    expect(classify({ file })).toMatch(/^refused: .* a # after a value is/);
+    expect(classify({ file }, "/data # the fast disk")).toMatch(/^warning: .* a # after a value is/);
   });
 
   it("a literal dataDir that already holds data stays in use, with a warning", () => {

@@ -31,7 +31,7 @@ export function* checkDataDirectory(
   const meant = given.entry !== undefined && lostBackslash(given) ? undefined : shellExpansionOf(value, variables);
   const advice = meant === undefined || isCommented(value) ? "" : `. Write ${meant}`;
   const message = `is the directory ${redacted(resolve(value))}: ${mistake}${advice}`;
-  if (isCommented(value) || holdsData(resolve(value))) yield warn(message);
+  if (holdsData(resolve(value))) yield warn(message);
   else yield problem(given, message);
 }
 

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
 import type { JaasModule } from "@rookery/server/internal";
 import { isKerberos, JavaLogins, type KerberosLogin, SaslError } from "@rookery/server/internal";
-import { type ConfigurationInput, type Finding, strictProblem, warning } from "./input.ts";
+import { type ConfigurationInput, type Finding, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 import { isExternalProvider, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
@@ -50,14 +50,7 @@ export function* resolveSasl(
       "KRB5_INCLUDE_MISSING",
       `an include of krb5.conf does not exist, so any permitted_enctypes in it are not in force: ${path}`,
     );
-  // ZooKeeper serves without SASL if the named section is missing.
-  for (const one of problems) {
-    if (one.type !== "problem" || one.problem.key !== "sasl.serverconfig") yield one;
-    else {
-      const text = `no client can authenticate with SASL: sasl.serverconfig ${one.problem.message}`;
-      yield strictProblem(one.problem, warning("JAAS_SECTION_MISSING", text));
-    }
-  }
+  yield* problems;
   const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
   if (password !== undefined && logins.sasl?.users?.has("super") !== true)
     yield warning(

@@ -1,10 +1,12 @@
 /** Rules for keys and values that all sources share. */
+import { closest } from "@rookery/protocol/internal";
 import { trimmed, unquoted } from "./as-typed.ts";
 import { type Assignment, type Finding, isSecret, problem, SOURCES, strictProblem, warning } from "./input.ts";
-import type { Setting } from "./settings/setting.ts";
-import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
+import { isProtective } from "./protections.ts";
+import { LIST_KEYS } from "./settings/sasl.ts";
+import { isSetting, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS } from "./settings.ts";
 import { removalOf } from "./text/removed-names.ts";
-import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
+import { classifyZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
 
 /** The value without surrounding whitespace and quotes. */
 export function cleanValue(text: string): Pick<Assignment, "value" | "quoted"> {
@@ -27,13 +29,46 @@ export function highestPrecedence(lines: readonly Assignment[]): readonly Assign
   return lines.filter((line) => line.source === source);
 }
 
-/** The finding for an unknown key. ZooKeeper turns such a key into a system property, and starts. */
-export function unknownKey(given: Assignment, near: string | undefined): Finding {
-  const hint = near === undefined ? "" : `: did you mean ${near}?`;
+/** The known key that an unknown one resembles. It may be written as a flag, a variable or a system property. */
+export function suggestionFor(name: string): string | undefined {
+  const [, first = "", rest = ""] = /^(?:-D|--)?([a-z]*)[._]?(.*)$/is.exec(name) ?? [];
+  const key = closest(first, ["zookeeper", "rookery"]) === undefined ? name.replace(/^(-D|--)/, "") : rest;
+  const numbered = NUMBERED_KEYS.map((family) => `${family}${/\.\d+$/.exec(key)?.[0] ?? ".N"}`);
+  const known = [...SETTING_KEYS, ...ZOOKEEPER_KEYS];
+  return (
+    closest(key, [...known, ...numbered]) ??
+    known.find((one) => lettersOf(one) === lettersOf(key)) ??
+    closest(key.replace(/\.[^.]*$/, ""), LIST_KEYS)
+  );
+}
+
+function lettersOf(name: string): string {
+  return name.replace(/[._-]/g, "").toLowerCase();
+}
+
+/**
+ * The finding for an unknown key. ZooKeeper turns such a key into a system property, and starts. So does this server,
+ * unless the key resembles a protective one.
+ * @param spelling - How the source of the key writes `near`.
+ */
+export function unknownKey(given: Assignment, near: string | undefined, spelling = near): Finding {
+  const hint = spelling === undefined ? "" : `: did you mean ${spelling}?`;
+  const wrong = { ...given, near, secret: isSecret(given.key) || isSecret(near ?? "") };
+  const message = `is not a setting${hint}`;
+  if (isProtective(near)) return problem(wrong, message);
   return strictProblem(
-    { ...given, near, message: `is not a setting${hint}`, secret: isSecret(given.key) },
+    { ...wrong, message },
     warning("SETTING_UNKNOWN", `${given.key} is not a setting and has no effect${hint} (${given.place})`),
   );
+}
+
+/**
+ * The protective setting that a key is a misspelling of. ZooKeeper's families of keys, such as `sasl.*` and
+ * `kerberos.*`, must not hide one.
+ */
+export function misspeltProtection(name: string): string | undefined {
+  const near = suggestionFor(name);
+  return near !== undefined && isSetting(near) && isProtective(near) ? near : undefined;
 }
 
 /** The refusal of a removed key or variable, or undefined. Its value is hidden, since it may be credentials. */
@@ -44,21 +79,4 @@ export function removedKey(given: Assignment): Finding | undefined {
 
 export function isRemoved(key: string): boolean {
   return removalOf(key) !== undefined;
-}
-
-export function isSetting(key: string): key is SettingKey {
-  return Object.hasOwn(SETTINGS, key);
-}
-
-/** How a setting, or one of ZooKeeper's keys that this server refuses, bears on security. */
-export function securityOf(key: string): Setting["security"] {
-  if (isSetting(key)) return (SETTINGS[key] as Setting).security;
-  return decidesAccess(key) && classifyZookeeperKey(key, "")?.type === "refuse" ? "restricts" : undefined;
-}
-
-/** Whether a misspelt key was meant to turn on the protection `near`. */
-export function wouldProtect(near: string | undefined, value: string): near is SettingKey {
-  const setting: Setting | undefined = near !== undefined && isSetting(near) ? SETTINGS[near] : undefined;
-  // Host names are verified by default.
-  return setting?.security === "restricts" && setting.bare === value.toLowerCase() && setting.fallback !== "true";
 }

@@ -9,7 +9,7 @@ export function reference(): string {
     const setting: Setting = SETTINGS[key];
     const rows = groups.get(setting.group) ?? [];
     groups.set(setting.group, rows);
-    const names = `\`${key}\`${setting.ours ? " ◆" : ""}${setting.security ? " ▲" : ""}<br>\`${flagOf(key)}\`<br>\`${variableOf(key)}\``;
+    const names = `\`${key}\`${setting.ours ? " ◆" : ""}${setting.protection === "none" ? "" : " ▲"}<br>\`${flagOf(key)}\`<br>\`${variableOf(key)}\``;
     const row = [names, cell(setting.help), cell(capitalised(setting.allowed)), cell(setting.fallback)];
     rows.push(`| ${row.join(" | ")} |`);
   }
@@ -58,10 +58,10 @@ A setting can come from four sources, in this order of precedence:
 - An unknown key, variable or four-letter word causes a warning. \`--strict-config\` refuses it.
 - The name of a removed setting is always refused. The message says what replaces it.
 - Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A \`dataDir\` with one of them is refused,
-  unless it holds data already. A trailing comment then still causes a warning.
+  unless it holds data already. It then causes a warning.
 - Settings marked ◆ are Rookery's own.
-- Settings marked ▲ concern security. An [invalid value](../docs/pages/security.md#invalid-settings) stops the start, also in a JVM flag,
-  unless ZooKeeper serves with it.
+- Settings marked ▲ protect access, the audit trail or the durability of data. [A mistake in one](../docs/pages/security.md#invalid-settings) stops the start,
+  whatever its source: an invalid value, a misspelt key, or a missing counterpart.
 `;
 
 const ZOOKEEPER = `## Server lines
@@ -80,15 +80,15 @@ Every server gets the same \`server.N\` lines, including its own. The file \`myi
 
 ## ZooKeeper's other keys
 
-An existing \`zoo.cfg\` works as it is.
+An existing \`zoo.cfg\` works as it is, unless it has a mistake in a ▲ setting.
 
 - Keys for the Java server's internals (\`snapCount\`, \`autopurge.*\`, \`commitProcessor.*\`, \`cnxTimeout\`, \`tcpKeepAlive\` …) have no effect.
   A start says what replaces each. A single server mentions the keys of ensembles (\`initLimit\`, \`syncLimit\` …) at level \`info\`.
 - Keys for behaviour that Rookery lacks, such as \`oraclePath\`, are refused with advice. \`electionAlg\` must be 3.
-- A wrong value that ZooKeeper starts with counts as it does there, with a warning: \`skipACL=true\` is \`no\`, \`audit.enable=yes\` is \`false\`, and
-  \`jute.maxbuffer=4M\` is the default. A check of host names stays on. \`--strict-config\` refuses these values.
-- An empty value, as in \`superUser=\`, sets nothing.
-- \`zookeeper.KEY\` in the file has no effect in ZooKeeper. Here it counts as \`KEY\`, with a warning. \`zookeeper.skipACL\` never counts.
+- Outside the ▲ settings, a wrong value that ZooKeeper starts with counts as it does there, with a warning: \`leaderServes=false\` is \`yes\`, and
+  \`jute.maxbuffer=4M\` is the default. \`--strict-config\` refuses these values.
+- An empty value, as in \`superUser=\`, sets nothing. An empty ▲ switch is refused.
+- \`zookeeper.KEY\` in the file has no effect in ZooKeeper. Here it counts as \`KEY\`, with a warning. It is refused for a ▲ setting.
 - The warning for an unknown key names the nearest known one. A misspelt \`dataDir\` is refused.
 - A \`dataDir\` with ZooKeeper's own data (\`version-2/\`) is refused, so that it is not shown as an empty tree.
 

@@ -42,6 +42,8 @@ export function formatConfiguration(configuration: Configuration): string {
     if (given === undefined || values[key] === undefined) return `# ${key}: ${defaultOf(key, values)}`;
     // The lines of that file follow below.
     if (key === "dynamicConfigFile") return `# ${key}=${given.value} (${given.place})`;
+    if (key === "superUser" && given.value.includes(","))
+      return [`# ${given.place}`, ...(values[key] ?? []).map((user, at) => `${key}.${at + 1}=${user}`)].join("\n");
     return setting.secret === true
       ? `# ${key}: hidden (${given.place})`
       : `# ${given.place}\n${key}=${redacted(given.value).replaceAll("\\", "\\\\")}`;

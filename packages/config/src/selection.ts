@@ -1,10 +1,11 @@
 /** The effective value of each setting, and its origin. */
 import { validateKerberosRules } from "@rookery/server/internal";
-import { likelyMistakeIn } from "./as-typed.ts";
+import { isCommented, likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, type Finding, ignoredSetting, problem, redacted, strictProblem, warning } from "./input.ts";
+import { isProtective } from "./protections.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
-import { asJavaReads, DISABLES_ACLS } from "./system-properties.ts";
+import { asJavaReads } from "./system-properties.ts";
 
 export class Selection {
   readonly #values: Partial<Record<SettingKey, unknown>> = {};
@@ -13,16 +14,17 @@ export class Selection {
   readonly origins: ReadonlyMap<SettingKey, Assignment> = this.#origins;
 
   /** Validates one value. A valid one overrides earlier values. */
-  offer(key: SettingKey, offered: Assignment): readonly Finding[] {
+  offer(key: SettingKey, given: Assignment): readonly Finding[] {
     // Flags and variables are Rookery's own: ZooKeeper has never started with them.
-    const isZooKeepers = offered.source === "file" || offered.source === "jvm";
-    // Quotes are part of the value in ZooKeeper, so removing them must not disable ACLs.
-    const { quoted = offered.value } = offered;
-    const given = isZooKeepers && DISABLES_ACLS.test(key) ? { ...offered, value: quoted } : offered;
-    if (this.#take(key, given)) return [];
+    const isZooKeepers = given.source === "file" || given.source === "jvm";
     const { allowed, secret }: Setting = SETTINGS[key];
+    // Any text is a valid name, path or list, so the words of a comment would become part of it. A password may have a #.
+    const hasComment = isProtective(key) && secret !== true && isCommented(given.value);
+    if (!hasComment && this.#take(key, given)) return [];
     const mistake =
-      key === "security.auth_to_local" ? validateKerberosRules(given.value) : likelyMistakeIn(given.value);
+      key === "security.auth_to_local" && !hasComment
+        ? validateKerberosRules(given.value)
+        : likelyMistakeIn(given.value);
     const message = `must be ${allowed}${mistake === undefined ? "" : `; ${mistake}`}`;
     const wrong = { ...given, key, secret: secret === true };
     const read = isZooKeepers ? asJavaReads(key, given.value) : undefined;

@@ -47,6 +47,10 @@ export type Values = {
 
 export const SETTING_KEYS = Object.keys(SETTINGS) as readonly SettingKey[];
 
+export function isSetting(key: string): key is SettingKey {
+  return Object.hasOwn(SETTINGS, key);
+}
+
 /** Settings that have a meaning only for a server that is one of several. */
 export const ENSEMBLE_KEYS: readonly SettingKey[] = SETTING_KEYS.filter((key) => SETTINGS[key].group === "Ensemble");
 

@@ -3,7 +3,9 @@
  * key becomes the system property `zookeeper.KEY`, where any value is accepted. Source:
  * QuorumPeerConfig.parseProperties.
  */
-import { type Assignment, type Finding, ignoredSetting, warning } from "./input.ts";
+import { type Assignment, type Finding, isSecret, problem, type SourceItem, warning } from "./input.ts";
+import { effectOfValue, isProtective } from "./protections.ts";
+import { listOfKey } from "./settings/sasl.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey } from "./settings.ts";
 
@@ -37,31 +39,35 @@ const PARSED_FAMILIES = /^(quorum\.auth|jvm\.pause|metricsProvider)\./;
 /** Properties that ZooKeeper reads without `zookeeper.` before them. It reads those of `fsync.` both ways. */
 const UNPREFIXED = /^(jute|java|readonlymode|znode\.container)\./;
 
-export const DISABLES_ACLS = /^(zookeeper\.)?(skipACL|IPAuthenticationProvider\.usexforwardedfor)$/;
-
-/** Switches that only one exact value toggles, and the meaning of every other value. */
-const SWITCH_FALLBACKS: Partial<Record<SettingKey, string>> = {
-  skipACL: "no",
-  leaderServes: "yes",
-  forceSync: "yes",
-  "admin.enableServer": "true",
-};
-
 /** Whether a system property of this name has an effect in ZooKeeper, given that it names a setting. */
 export function isPropertyName(name: string): boolean {
   const key = name.replace(/^zookeeper\./, "");
   return !isParsed(key) && (key.startsWith("fsync.") || UNPREFIXED.test(key) === (key === name));
 }
 
+/** Whether ZooKeeper reads a setting only from its JVM's flags. Here it may also stand in zoo.cfg. */
+export function isOnlyProperty(key: string): boolean {
+  return UNPREFIXED.test(key);
+}
+
+/** The JVM flag with which ZooKeeper reads a setting. Undefined if it reads the setting only from zoo.cfg. */
+export function jvmFlagOf(key: string): string | undefined {
+  const name = [`zookeeper.${key}`, key].find(isPropertyName);
+  return name && `-D${name}`;
+}
+
 /**
- * Checks a setting under a name that ZooKeeper ignores, and returns whether it applies. It does, unless it would
- * disable ACLs that ZooKeeper enforced.
+ * Checks a setting under a name that ZooKeeper ignores, and returns whether it applies. A protective one is refused:
+ * obeying it could open a server that ZooKeeper kept closed, and ignoring it could drop a protection.
  */
 export function* checkIgnoredName(name: string, given: Assignment): Generator<Finding, boolean> {
-  const { key, place } = given;
-  if (DISABLES_ACLS.test(key)) {
-    const reason = `ZooKeeper also ignores this name, so ACLs stay enforced. The key in zoo.cfg is ${key}`;
-    yield ignoredSetting({ ...given, key: name }, reason);
+  const { key, place, source } = given;
+  const near = listOfKey(key) ?? key;
+  if (isProtective(near)) {
+    const flag = source === "jvm" ? jvmFlagOf(key) : undefined;
+    const remedy = flag === undefined ? `write ${key} in zoo.cfg` : `write ${flag}`;
+    const wrong = { ...given, key: name, near, secret: isSecret(key) };
+    yield problem(wrong, `has no effect in ZooKeeper under this name: ${remedy} if you want it, or remove it`);
     return false;
   }
   yield warning(
@@ -72,17 +78,32 @@ export function* checkIgnoredName(name: string, given: Assignment): Generator<Fi
 }
 
 /**
+ * Refuses a setting that would weaken a protection here, and that ZooKeeper reads differently. It takes quotes and
+ * invisible characters literally, and a list of superusers for one name.
+ * @param isLiteral - Whether nothing was removed from the key or the value that ZooKeeper would have kept.
+ */
+export function checkMisread(given: Assignment, isLiteral: boolean): SourceItem {
+  const near = listOfKey(given.key) ?? given.key;
+  const refuse = (message: string) => problem({ ...given, near }, message);
+  if (near === "superUser" && given.value.includes(","))
+    return refuse("is one name in ZooKeeper: give each user a key of its own, as superUser.1 and superUser.2");
+  if (isLiteral || given.value === "" || effectOfValue(near, given.value) !== "weakens") return given;
+  return refuse("has quotes or invisible characters, which ZooKeeper takes literally: remove them, or the setting");
+}
+
+/**
  * What ZooKeeper makes of a value that its setting does not allow: another value, or the default if `value` is
- * undefined. Undefined if ZooKeeper does not start with it, or would do what this server cannot.
+ * undefined. Undefined if ZooKeeper does not start with it, would do what this server cannot, or would guess at a protection.
  */
 export function asJavaReads(key: SettingKey, text: string): { readonly value: string | undefined } | undefined {
-  const { ours, bare, numeric, security }: Setting = SETTINGS[key];
+  const { ours, bare, numeric }: Setting = SETTINGS[key];
   if (ours === true || (isParsed(key) && key !== "metricsProvider.exportJvmInfo")) return undefined;
-  // Java reads "yes" as false. A typo must not disable certificate verification.
-  if (/hostnameVerification$/i.test(key)) return { value: "true" };
-  if (bare !== undefined) return { value: SWITCH_FALLBACKS[key] ?? "false" };
-  if (text === "") return { value: undefined };
-  if (numeric !== true || security !== undefined || /^[+-]?\d+$/.test(text)) return undefined;
+  // Templates leave values empty.
+  if (text === "" && bare === undefined) return { value: undefined };
+  if (isProtective(key)) return undefined;
+  // Only the exact value `no` turns leaderServes off.
+  if (bare !== undefined) return { value: key === "leaderServes" ? "yes" : "false" };
+  if (numeric !== true || /^[+-]?\d+$/.test(text)) return undefined;
   return { value: /^0x[\da-f]+$/i.test(text) ? `${Number(text)}` : undefined };
 }
 

@@ -18,7 +18,7 @@ import { setting } from "./setting.ts";
 export const ACCESS = {
   skipACL: setting(oneOf(["yes", "no"], "yes"), {
     group: "Access",
-    security: "permits",
+    protection: "permits",
     to: "skipAcl",
     as: isYes,
     fallback: DEFAULT_OPTIONS.skipAcl ? "yes" : "no",
@@ -26,7 +26,7 @@ export const ACCESS = {
   }),
   "DigestAuthenticationProvider.enabled": setting(trueOrFalse(), {
     group: "Access",
-    security: "permits",
+    protection: "permits",
     to: "digestEnabled",
     fallback: `${DEFAULT_OPTIONS.digestEnabled}`,
     help: "Whether clients can authenticate with a user name and password (scheme digest).",
@@ -39,7 +39,7 @@ export const ACCESS = {
     ),
     {
       group: "Access",
-      security: "restricts",
+      protection: "restricts",
       to: "superDigest",
       fallback: "none",
       help: "Credentials of the superuser, who bypasses ACLs: super:DIGEST, where DIGEST is the base64 digestAlg hash of super:PASSWORD.",
@@ -48,35 +48,35 @@ export const ACCESS = {
   ),
   "DigestAuthenticationProvider.digestAlg": setting(digestAlgorithm(), {
     group: "Access",
-    security: "restricts",
+    protection: "restricts",
     to: "digestAlgorithm",
     fallback: DEFAULT_OPTIONS.digestAlgorithm.toUpperCase(),
     help: "Hash algorithm of the digest scheme. Changing it invalidates the digests in existing ACLs.",
   }),
   "enforce.auth.enabled": setting(trueOrFalse(), {
     group: "Access",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "false",
     help: "Require clients to authenticate with a scheme of enforce.auth.schemes before any other request.",
   }),
   "enforce.auth.schemes": setting(schemes(), {
     group: "Access",
-    security: "restricts",
+    protection: "restricts",
     to: "enforceAuthSchemes",
     fallback: "none",
-    help: "The accepted authentication schemes. Any one of them is sufficient.",
+    help: "The accepted authentication schemes. Any one of them is sufficient. digest and ip are refused, since every client passes them.",
   }),
   ensembleAuthName: setting(names(), {
     group: "Access",
-    security: "restricts",
+    protection: "restricts",
     to: "ensembleNames",
     fallback: "none",
     help: "Names of this ensemble. A client that authenticates with another name in the scheme ensemble is disconnected.",
   }),
   "4lw.commands.whitelist": setting(fourLetterWords(), {
     group: "Access",
-    security: "permits",
+    protection: "permits",
     to: "fourLetterWords",
     as: knownWords,
     fallback: shownWords(DEFAULT_OPTIONS.fourLetterWords),
@@ -84,7 +84,7 @@ export const ACCESS = {
   }),
   reconfigEnabled: setting(trueOrFalse(), {
     group: "Access",
-    security: "permits",
+    protection: "permits",
     to: "reconfigEnabled",
     fallback: `${DEFAULT_OPTIONS.reconfigEnabled}`,
     help: "Enable dynamic reconfiguration by clients with write permission on /zookeeper/config, and let servers that are not members yet follow the leader. Use the same value on all servers.",

@@ -6,6 +6,7 @@ import { setting } from "./setting.ts";
 export const AUDIT = {
   "audit.enable": setting(trueOrFalse(), {
     group: "Audit log",
+    protection: "restricts",
     to: "program",
     fallback: "false",
     help: "Enable the audit log, which records who changed what in ZooKeeper's format.",
@@ -18,6 +19,7 @@ export const AUDIT = {
     ),
     {
       group: "Audit log",
+      protection: "none",
       to: "program",
       fallback: "org.apache.zookeeper.audit.Slf4jAuditLogger",
       help: "The audit logger. ZooKeeper's default is built in.",
@@ -25,6 +27,7 @@ export const AUDIT = {
   ),
   "audit.file": setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Audit log",
+    protection: "none",
     to: "program",
     fallback: "standard error",
     help: "Path of the audit log. Its directory is created if missing.",
@@ -32,6 +35,7 @@ export const AUDIT = {
   }),
   "audit.format": setting(anyCase(oneOf(["text", "json"])), {
     group: "Audit log",
+    protection: "none",
     to: "program",
     fallback: "text",
     help: "text is ZooKeeper's format of tab-separated key=value pairs; json is one object per line.",
@@ -39,6 +43,7 @@ export const AUDIT = {
   }),
   "audit.fileBytesMax": setting(byteCount(), {
     group: "Audit log",
+    protection: "none",
     to: "program",
     fallback: "10m",
     help: "File size at which the audit log is rotated.",
@@ -46,6 +51,7 @@ export const AUDIT = {
   }),
   "audit.filesKept": setting(wholeNumber("files", 0, 1000), {
     group: "Audit log",
+    protection: "none",
     to: "program",
     fallback: "10",
     help: "Number of rotated files to retain, such as audit.log.1. 0: none.",

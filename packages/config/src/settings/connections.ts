@@ -6,12 +6,14 @@ import { setting } from "./setting.ts";
 export const CONNECTIONS = {
   tickTime: setting(wholeNumber("ms", 1), {
     group: "Sessions and connections",
+    protection: "none",
     to: "tickTimeMs",
     fallback: `${DEFAULT_OPTIONS.tickTimeMs}`,
     help: "The basic time unit. Sessions expire on a multiple of it, and initLimit and syncLimit are measured in it.",
   }),
   minSessionTimeout: setting(orMinusOne(wholeNumber("ms", 1), "2 ticks"), {
     group: "Sessions and connections",
+    protection: "none",
     to: "minSessionTimeoutMs",
     as: fromMinusOne,
     fallback: "-1",
@@ -19,6 +21,7 @@ export const CONNECTIONS = {
   }),
   maxSessionTimeout: setting(orMinusOne(wholeNumber("ms", 1), "20 ticks"), {
     group: "Sessions and connections",
+    protection: "none",
     to: "maxSessionTimeoutMs",
     as: fromMinusOne,
     fallback: "-1",
@@ -26,6 +29,7 @@ export const CONNECTIONS = {
   }),
   maxClientCnxns: setting(orMinusOne(wholeNumber("connections", 0), "no limit"), {
     group: "Sessions and connections",
+    protection: "none",
     to: "maxClientConnections",
     as: fromNoLimit,
     fallback: `${DEFAULT_OPTIONS.maxClientConnections}`,
@@ -33,6 +37,7 @@ export const CONNECTIONS = {
   }),
   maxCnxns: setting(orMinusOne(wholeNumber("connections", 0), "no limit"), {
     group: "Sessions and connections",
+    protection: "none",
     to: "maxConnections",
     as: fromNoLimit,
     fallback: `${DEFAULT_OPTIONS.maxConnections}`,
@@ -40,6 +45,7 @@ export const CONNECTIONS = {
   }),
   ioThreads: setting(wholeNumber("threads", 0, 64), {
     group: "Sessions and connections",
+    protection: "none",
     to: "ioThreads",
     fallback: `${DEFAULT_OPTIONS.ioThreads}`,
     help: "Worker threads for the sockets and TLS of clients. 0: the main thread serves them. Needs Node 24.24 or newer.",
@@ -47,24 +53,28 @@ export const CONNECTIONS = {
   }),
   "nio.sessionlessCnxnTimeout": setting(wholeNumber("ms", 1), {
     group: "Sessions and connections",
+    protection: "none",
     to: "sessionlessTimeoutMs",
     fallback: `${DEFAULT_OPTIONS.sessionlessTimeoutMs}`,
     help: "A connection that opens no session is closed after this long.",
   }),
   "jute.maxbuffer": setting(javaInteger("bytes", 1), {
     group: "Sessions and connections",
+    protection: "none",
     to: "frameBytesMax",
     fallback: `${DEFAULT_OPTIONS.frameBytesMax}`,
     help: "Maximum request size, which also limits the size of a znode.",
   }),
   globalOutstandingLimit: setting(wholeNumber("requests", 1), {
     group: "Sessions and connections",
+    protection: "none",
     to: "globalOutstandingLimit",
     fallback: `${DEFAULT_OPTIONS.globalOutstandingLimit}`,
     help: "Maximum outstanding requests of all clients. Above it, busy clients are throttled. In an ensemble of n voters, each server has 1/(n − 1) of it.",
   }),
   outputBytesPause: setting(byteCount(), {
     group: "Sessions and connections",
+    protection: "none",
     to: "outputBytesPause",
     fallback: inBytes(DEFAULT_OPTIONS.outputBytesPause),
     help: "Bytes of unread replies above which a client's requests wait.",
@@ -72,6 +82,7 @@ export const CONNECTIONS = {
   }),
   outputBytesMax: setting(byteCount(), {
     group: "Sessions and connections",
+    protection: "none",
     to: "outputBytesMax",
     fallback: inBytes(DEFAULT_OPTIONS.outputBytesMax),
     help: "Bytes of unread events and small replies above which a client is disconnected. Only events can reach it, since replies wait.",
@@ -79,6 +90,7 @@ export const CONNECTIONS = {
   }),
   unreadBytesMax: setting(byteCount(), {
     group: "Sessions and connections",
+    protection: "none",
     to: "unreadBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.unreadBytesMax)} (nominal; scales with the memory)`,
     help: "Memory for unread events and small replies of all clients. Above half of it, replies wait. Above it, the client with the most is disconnected.",

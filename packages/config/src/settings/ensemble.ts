@@ -35,6 +35,7 @@ const CLUSTER_ID = z
 export const ENSEMBLE = {
   "db.autocreate": setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "permits",
     to: "ensemble.autocreate",
     fallback: `${ENSEMBLE_DEFAULTS.autocreate}`,
     help:
@@ -43,6 +44,7 @@ export const ENSEMBLE = {
   }),
   clusterId: setting(kind(CLUSTER_ID, "16 hexadecimal digits, as the admin command cluster shows them", "id"), {
     group: "Ensemble",
+    protection: "restricts",
     to: "ensemble.clusterId",
     fallback: "none",
     help: "The only ensemble that this server joins. It then bootstraps none, and refuses to start with the data of another.",
@@ -50,6 +52,7 @@ export const ENSEMBLE = {
   }),
   discoveryHost: setting(hostName(), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.discoveryHost",
     fallback: "none",
     help:
@@ -59,12 +62,14 @@ export const ENSEMBLE = {
   }),
   electionPortBindRetry: setting(wholeNumber("attempts", 0), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.listenAttempts",
     fallback: `${ENSEMBLE_DEFAULTS.listenAttempts}`,
     help: "Attempts, one second apart, to bind a peer port that is in use or whose host name does not resolve yet. 0: unlimited, for containers whose name is published after they start.",
   }),
   myid: setting(wholeNumber("number", 0), {
     group: "Ensemble",
+    protection: "none",
     to: "program",
     fallback: "the file myid in dataDir, as in ZooKeeper",
     help: "This server's id: the N of its server.N line.",
@@ -72,6 +77,7 @@ export const ENSEMBLE = {
   }),
   dynamicConfigFile: setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Ensemble",
+    protection: "none",
     to: "program",
     fallback: "none",
     help:
@@ -80,12 +86,14 @@ export const ENSEMBLE = {
   }),
   peerType: setting(anyCase(oneOf(["participant", "observer"])), {
     group: "Ensemble",
+    protection: "none",
     to: "program",
     fallback: "from the server.N line",
     help: "Whether this server votes. The server.N line takes precedence; a different value here causes a warning.",
   }),
   standaloneEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.standaloneEnabled",
     fallback: `${ENSEMBLE_DEFAULTS.standaloneEnabled}`,
     help:
@@ -94,6 +102,7 @@ export const ENSEMBLE = {
   }),
   replaceDisks: setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "permits",
     to: "replaceDisks",
     fallback: `${DEFAULT_OPTIONS.replaceDisks}`,
     help: "Whether a server with an empty disk rejoins automatically when a majority of the others has the data. Otherwise it needs the file initialize. Use the same value on all servers.",
@@ -101,6 +110,7 @@ export const ENSEMBLE = {
   }),
   autoJoin: setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "permits",
     to: "autoJoin",
     fallback: "false",
     help: "Whether a server that the others' server.N lines do not list joins automatically, such as a new pod of a StatefulSet. Use the same value on all servers.",
@@ -108,6 +118,7 @@ export const ENSEMBLE = {
   }),
   autoLeave: setting(wholeNumber("ms", 1000), {
     group: "Ensemble",
+    protection: "none",
     to: "autoLeaveMs",
     fallback: `${DEFAULT_OPTIONS.autoLeaveMs}`,
     help: "How long an automatically joined server may be unreachable before it is removed. It rejoins when it returns. Servers in the server.N lines are never removed.",
@@ -115,18 +126,21 @@ export const ENSEMBLE = {
   }),
   initLimit: setting(wholeNumber("ticks", 1), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.initLimit",
     fallback: `${ENSEMBLE_DEFAULTS.initLimit}`,
     help: "Ticks for which a server may make no progress while it synchronises with the leader.",
   }),
   syncLimit: setting(wholeNumber("ticks", 1), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.syncLimit",
     fallback: `${ENSEMBLE_DEFAULTS.syncLimit}`,
     help: "Ticks for which a server may be unresponsive before it is disconnected, and a write may wait before its leader gives way. electionTimeout is shorter.",
   }),
   electionTimeout: setting(wholeNumber("ms", ELECTION_TIMEOUT_MIN_MS), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.electionTimeoutMs",
     fallback: "2000, or less when syncLimit ticks are short",
     help: "Time without contact with the leader after which an election starts. It must be less than syncLimit ticks.",
@@ -134,18 +148,21 @@ export const ENSEMBLE = {
   }),
   quorumListenOnAllIPs: setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "permits",
     to: "ensemble.listenOnAllIps",
     fallback: "false",
     help: "Bind the peer port on all interfaces, not only on the address of this server's server.N line.",
   }),
   "multiAddress.enabled": setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.multiAddress",
     fallback: "false",
     help: "Whether a reconfig may introduce servers with multiple addresses. server.N lines in the settings may always have them.",
   }),
   leaderServes: setting(oneOf(["yes", "no"], "yes"), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.leaderServes",
     as: isYes,
     fallback: "yes",
@@ -153,18 +170,21 @@ export const ENSEMBLE = {
   }),
   "readonlymode.enabled": setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.readOnly",
     fallback: "false",
     help: "Serve reads to read-only clients while there is no quorum. New sessions also need localSessionsEnabled, as in ZooKeeper.",
   }),
   localSessionsEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.localSessions",
     fallback: "false",
     help: "Enable local sessions, which exist on one server only. They are cheaper to open, and cannot own ephemeral znodes.",
   }),
   localSessionsUpgradingEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
+    protection: "none",
     to: "ensemble.localSessionsUpgrading",
     fallback: "false",
     help: "Upgrade a local session to a global one when it creates an ephemeral znode, instead of rejecting the request.",

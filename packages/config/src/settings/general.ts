@@ -11,18 +11,21 @@ export const DEFAULT_ENGINE = "@rookery/storage-lmdb";
 export const GENERAL = {
   clientPort: setting(wholeNumber("port", 0, 65_535), {
     group: "Addresses and directories",
+    protection: "none",
     to: "clientPort",
     fallback: `${DEFAULT_OPTIONS.clientPort}`,
     help: "Client port. 0 picks a free port and prints it.",
   }),
   clientPortAddress: setting(hostName(), {
     group: "Addresses and directories",
+    protection: "restricts",
     to: "clientPortAddress",
     fallback: `${DEFAULT_OPTIONS.clientPortAddress}; with a configuration file, and in an ensemble, every address, as ZooKeeper`,
     help: "Bind address of the client port. 0.0.0.0, :: and * bind all IPv4 and IPv6 interfaces.",
   }),
   clientPortListenBacklog: setting(orMinusOne(wholeNumber("connections", 1), "the default"), {
     group: "Addresses and directories",
+    protection: "none",
     to: "clientPortListenBacklog",
     as: fromMinusOne,
     fallback: "-1",
@@ -30,12 +33,14 @@ export const GENERAL = {
   }),
   dataDir: setting(kind(z.string().min(1), "the path of a directory", "folder"), {
     group: "Addresses and directories",
+    protection: "none",
     to: "program",
     fallback: "./rookery-data",
     help: "The data directory: state, transaction log (unless dataLogDir is set) and identity. It is created if missing.",
   }),
   dataLogDir: setting(kind(z.string().min(1), "the path of a directory", "folder"), {
     group: "Addresses and directories",
+    protection: "none",
     to: "engine.logFolder",
     as: (path: string) => resolve(path),
     fallback: "dataDir",
@@ -43,6 +48,7 @@ export const GENERAL = {
   }),
   storageEngine: setting(kind(z.string().regex(/^\S+$/), "the name of a package, or the path of a file", "package"), {
     group: "Addresses and directories",
+    protection: "none",
     to: "program",
     fallback: DEFAULT_ENGINE,
     help: "Package of the storage engine. Only the engine that created a data directory can open it.",
@@ -50,6 +56,7 @@ export const GENERAL = {
   }),
   "datadir.autocreate": setting(trueOrFalse(), {
     group: "Addresses and directories",
+    protection: "permits",
     to: "program",
     fallback: "true",
     help: "Create dataDir if it is missing. If false, an unmounted disk fails the start instead of producing an empty server.",

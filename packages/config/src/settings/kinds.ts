@@ -68,6 +68,12 @@ export function trueOrFalse(): Kind<boolean> {
   return { ...kind(schema, "true or false", "true|false"), bare: "true", choices: ["true", "false"] };
 }
 
+/** For a switch that ZooKeeper compares with `true` in lower case, so that it reads `TRUE` as false. */
+export function exactTrueOrFalse(): Kind<boolean> {
+  const schema = z.enum(["true", "false"]).transform((text) => text === "true");
+  return { ...trueOrFalse(), schema, allowed: "true or false, in lower case" };
+}
+
 export function oneOf<const T extends string>(choices: readonly T[], bare?: T): Kind<T> {
   const made = kind(z.enum(choices), inWords(choices, "or"), choices.join("|"));
   return { ...made, choices, ...(bare === undefined ? {} : { bare }) };
@@ -89,7 +95,7 @@ export function schemes(): Kind<readonly string[]> {
     .string()
     .transform(commaSeparated)
     .pipe(z.array(z.string().regex(/^[\w.-]+$/)).min(1));
-  return kind(schema, "a comma-separated list of schemes, such as sasl, digest and ip", "schemes");
+  return kind(schema, "a comma-separated list of schemes, such as sasl and x509", "schemes");
 }
 
 export function names(): Kind<readonly string[]> {

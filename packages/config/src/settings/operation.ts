@@ -7,6 +7,7 @@ import { setting } from "./setting.ts";
 export const OPERATION = {
   cacheBytesMax: setting(byteCount(), {
     group: "Operation",
+    protection: "none",
     to: "cacheBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.cacheBytesMax)} (nominal; scales with the memory)`,
     help: "Approximate memory for the znode cache. Other znodes stay on disk.",
@@ -14,6 +15,7 @@ export const OPERATION = {
   }),
   watchBytesMax: setting(byteCount(), {
     group: "Operation",
+    protection: "none",
     to: "watchBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.watchBytesMax)} (nominal; scales with the memory)`,
     help: "Memory for the watches of all clients. Near it, the clients that hold the most get OPERATIONTIMEOUT for new watches. At it, the largest holder is disconnected.",
@@ -21,6 +23,7 @@ export const OPERATION = {
   }),
   longReplyBytesMax: setting(byteCount(), {
     group: "Operation",
+    protection: "none",
     to: "longReplyBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.longReplyBytesMax)} (nominal; scales with the memory)`,
     help: "Memory for unread large replies of all clients, such as values and lists of children. A value that many clients read counts once. Above it, large reads wait.",
@@ -28,6 +31,7 @@ export const OPERATION = {
   }),
   logBytesMax: setting(byteCount(128 << 20), {
     group: "Operation",
+    protection: "none",
     to: "engine.logBytesMax",
     fallback: "512m",
     help: "Bytes of log retained for incremental backups and lagging servers. Older entries are removed once they are in the state. With a larger value, backups cover a higher write rate, and a server can be down for longer and still catch up from the log.",
@@ -35,6 +39,7 @@ export const OPERATION = {
   }),
   diskReserveBytes: setting(byteCount(8 << 20), {
     group: "Operation",
+    protection: "none",
     to: "engine.lowBytes",
     fallback: "64m",
     help: "Disk space reserved for deletes. With less free space, writes of new data are rejected.",
@@ -42,6 +47,7 @@ export const OPERATION = {
   }),
   preAllocSize: setting(wholeNumber("KiB", 0), {
     group: "Operation",
+    protection: "none",
     to: "engine.segmentBytes",
     as: segmentBytesOf,
     fallback: "65536",
@@ -49,6 +55,7 @@ export const OPERATION = {
   }),
   forceSync: setting(oneOf(["yes", "no"], "yes"), {
     group: "Operation",
+    protection: "restricts",
     to: "engine.forceSync",
     as: isYes,
     fallback: "yes",
@@ -58,14 +65,15 @@ export const OPERATION = {
   }),
   strictConfig: setting(trueOrFalse(), {
     group: "Operation",
+    protection: "restricts",
     to: "program",
     fallback: "false",
-    help: "Reject unknown keys, environment variables and four-letter words, instead of logging a warning.",
+    help: "Reject all unknown keys, environment variables and four-letter words. Without it, only mistakes in protective settings stop the start.",
     ours: true,
   }),
   ignoreEnvScripts: setting(trueOrFalse(), {
     group: "Operation",
-    security: "permits",
+    protection: "permits",
     to: "program",
     fallback: "false",
     help: "Do not run zookeeper-env.sh, java.env and Debian's environment beside the configuration file. It has no effect as a JVM flag.",
@@ -73,6 +81,7 @@ export const OPERATION = {
   }),
   rotatedLogFile: setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Operation",
+    protection: "none",
     to: "program",
     fallback: "none",
     help: "The file to which the server's output is appended. Above 64 MiB its content moves to FILE.1. zkServer.sh start sets this.",
@@ -80,6 +89,7 @@ export const OPERATION = {
   }),
   logLevel: setting(logLevel(), {
     group: "Operation",
+    protection: "none",
     to: "program",
     fallback: "warn",
     help: "Minimum log level, in any case. Logback's TRACE means debug, and OFF silent. Logs are JSON on standard error.",

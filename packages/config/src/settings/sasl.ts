@@ -1,7 +1,7 @@
 /** SASL authentication, of clients and among servers, and the schemes that ACLs can name. */
 import { validateKerberosRules } from "@rookery/server/internal";
 import * as z from "zod";
-import { kind, trueOrFalse } from "./kinds.ts";
+import { exactTrueOrFalse, kind, trueOrFalse } from "./kinds.ts";
 import { setting } from "./setting.ts";
 
 const file = () => kind(z.string().min(1), "the path of a file", "file");
@@ -36,7 +36,7 @@ export function isExternalProvider(provider: string): boolean {
 export const SASL = {
   "java.security.auth.login.config": setting(file(), {
     group: "SASL",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "none; JVMFLAGS=-Djava.security.auth.login.config=FILE also works",
     help: "The JAAS file. Its section Server has the users and passwords, or the keytab, for client authentication.",
@@ -49,7 +49,7 @@ export const SASL = {
     ),
     {
       group: "SASL",
-      security: "restricts",
+      protection: "restricts",
       to: "program",
       fallback: "the built-in providers",
       help: "Authentication providers: one per authProvider.N, or a comma-separated list. All servers need the same providers.",
@@ -57,14 +57,14 @@ export const SASL = {
   ),
   superUser: setting(several("a comma-separated list of names", "user", /^[^,\s][^,]*$/), {
     group: "SASL",
-    security: "permits",
+    protection: "permits",
     to: "program",
     fallback: "none",
-    help: "SASL users who bypass ACLs. More can be listed in superUser.N.",
+    help: "SASL users who bypass ACLs. In zoo.cfg and JVM flags, each needs its own key: superUser, superUser.1 and so on.",
   }),
   "SASLAuthenticationProvider.superPassword": setting(kind(z.string().min(1), "a password", "password"), {
     group: "SASL",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "from the JAAS file",
     help: "Password of the user super, who must be in the JAAS file as user_super.",
@@ -72,28 +72,28 @@ export const SASL = {
   }),
   letAnySaslUserDoX: setting(kind(z.string().min(1), "an id", "id"), {
     group: "SASL",
-    security: "permits",
+    protection: "permits",
     to: "program",
     fallback: "none",
     help: "ACL id that matches every SASL-authenticated client.",
   }),
   allowSaslFailedClients: setting(trueOrFalse(), {
     group: "SASL",
-    security: "permits",
+    protection: "permits",
     to: "program",
     fallback: "false",
     help: "Let clients whose SASL authentication fails continue unauthenticated.",
   }),
   sessionRequireClientSASLAuth: setting(trueOrFalse(), {
     group: "SASL",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "false",
     help: "Require SASL authentication before any other request. Equivalent to enforce.auth.schemes=sasl.",
   }),
   "sasl.serverconfig": setting(section(), {
     group: "SASL",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "Server",
     help: "Section of the JAAS file for clients of this server.",
@@ -106,29 +106,29 @@ export const SASL = {
     ),
     {
       group: "SASL",
-      security: "restricts",
+      protection: "restricts",
       to: "program",
       fallback: "DEFAULT",
       help: "Rules that map Kerberos principals to short names. The patterns are Java's. A principal that matches no rule keeps its full name if the rules include DEFAULT, and is rejected otherwise.",
     },
   ),
-  "kerberos.removeHostFromPrincipal": setting(trueOrFalse(), {
+  "kerberos.removeHostFromPrincipal": setting(exactTrueOrFalse(), {
     group: "SASL",
-    security: "permits",
+    protection: "permits",
     to: "program",
     fallback: "false",
     help: "In ACLs, kafka/host1@EXAMPLE.COM is kafka@EXAMPLE.COM.",
   }),
-  "kerberos.removeRealmFromPrincipal": setting(trueOrFalse(), {
+  "kerberos.removeRealmFromPrincipal": setting(exactTrueOrFalse(), {
     group: "SASL",
-    security: "permits",
+    protection: "permits",
     to: "program",
     fallback: "false",
     help: "In ACLs, alice@EXAMPLE.COM is alice.",
   }),
   "java.security.krb5.conf": setting(file(), {
     group: "SASL",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "KRB5_CONFIG, or else /etc/krb5.conf",
     help: "The Kerberos configuration. The rule DEFAULT matches its default_realm, and its KDCs issue the tickets for other servers.",
@@ -136,35 +136,35 @@ export const SASL = {
 
   "quorum.auth.enableSasl": setting(trueOrFalse(), {
     group: "Ensemble",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "false",
     help: "Accept SASL authentication from other servers, with the users of the JAAS file. Step 1 of a rolling change.",
   }),
   "quorum.auth.learnerRequireSasl": setting(trueOrFalse(), {
     group: "Ensemble",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "false",
     help: "Authenticate to other servers with SASL. Step 2, once all servers have enableSasl.",
   }),
   "quorum.auth.serverRequireSasl": setting(trueOrFalse(), {
     group: "Ensemble",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "false",
     help: "Require other servers to authenticate with SASL. Step 3, once all servers have learnerRequireSasl.",
   }),
   "quorum.auth.server.saslLoginContext": setting(section(), {
     group: "Ensemble",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "QuorumServer",
     help: "Section of the JAAS file that authenticates other servers.",
   }),
   "quorum.auth.learner.saslLoginContext": setting(section(), {
     group: "Ensemble",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "QuorumLearner",
     help: "Section of the JAAS file with this server's credentials for other servers.",
@@ -173,7 +173,7 @@ export const SASL = {
     kind(z.string().regex(/^[^/@\s]+\/[^/@\s]+(@[^/@\s]+)?$/), "a principal, as zkquorum/_HOST", "principal"),
     {
       group: "Ensemble",
-      security: "restricts",
+      protection: "restricts",
       to: "program",
       fallback: "zkquorum/localhost",
       help: "Kerberos principal of the other servers; _HOST is the host of each one's server line.",
@@ -181,8 +181,10 @@ export const SASL = {
   ),
 };
 
+/** The settings whose values may be spread over numbered keys. */
+export const LIST_KEYS = ["authProvider", "superUser"] as const;
+
 /** The list that a numbered key belongs to, such as `authProvider` for `authProvider.1`. Undefined for other keys. */
-export function listOfKey(key: string): "authProvider" | "superUser" | undefined {
-  const [, list] = /^(authProvider|superUser)\../.exec(key) ?? [];
-  return list as "authProvider" | "superUser" | undefined;
+export function listOfKey(key: string): (typeof LIST_KEYS)[number] | undefined {
+  return LIST_KEYS.find((list) => key.startsWith(`${list}.`) && key !== `${list}.`);
 }

@@ -68,10 +68,11 @@ export interface Setting<T = unknown, D extends Destination = Destination> exten
   /** The value is never printed. */
   readonly secret?: true;
   /**
-   * Marks a security setting: a value that ZooKeeper would not start with stops the start, even in a JVM flag. A
-   * setting that `restricts` protects something. Without one that `permits`, the server only admits less.
+   * Whether the setting protects access, the audit trail or the durability of data. A mistake in the key or value of a
+   * protective setting stops the start. One that `restricts` protects while it is on or set, and one that `permits`
+   * while it is not.
    */
-  readonly security?: "restricts" | "permits";
+  readonly protection: "restricts" | "permits" | "none";
   /** ZooKeeper has no such key. */
   readonly ours?: true;
 }

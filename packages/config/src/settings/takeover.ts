@@ -9,7 +9,7 @@ const command = kind(z.string().min(1), "a shell command", "command");
 export const TAKEOVER = {
   "takeover.credentials": setting(credentials, {
     group: "Takeover",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "none",
     help: "Digest credentials that authenticate takeover commands, the same on all hosts. Required if the ensemble has ACLs, or TLS between servers.",
@@ -18,6 +18,7 @@ export const TAKEOVER = {
   }),
   "takeover.stopCommand": setting(command, {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "its process is killed",
     help: "Stops ZooKeeper on this host so that no supervisor starts it again.",
@@ -25,6 +26,7 @@ export const TAKEOVER = {
   }),
   "takeover.startCommand": setting(command, {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "its recorded command line is run",
     help: "Starts ZooKeeper on this host for a rollback.",
@@ -34,6 +36,7 @@ export const TAKEOVER = {
     kind(z.string().regex(/^\s*-/), "flags of a JVM, such as -Djute.maxbuffer=4194304", "flags"),
     {
       group: "Takeover",
+      protection: "none",
       to: "program",
       fallback: "none",
       help: "Flags that ZooKeeper gets on a rollback, in addition to those that it had. With takeover.startCommand: those that this command adds.",
@@ -43,6 +46,7 @@ export const TAKEOVER = {
   ),
   "takeover.testLoad": setting(trueOrFalse(), {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "true",
     help: "Whether ZooKeeper must pass a test load of the data, with its recorded command line, before a rollback stops Rookery.",
@@ -50,6 +54,7 @@ export const TAKEOVER = {
   }),
   "takeover.testLoadSidecar": setting(trueOrFalse(), {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "false",
     help: "Whether a sidecar container with ZooKeeper's image runs the test load. A rollback is aborted if it does not.",
@@ -57,7 +62,7 @@ export const TAKEOVER = {
   }),
   "takeover.clientConfig": setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Takeover",
-    security: "restricts",
+    protection: "restricts",
     to: "program",
     fallback: "CLIENT_JVMFLAGS",
     help: "The TLS and SASL settings of a client, as for zkCli. Rookery is ZooKeeper's client while it follows.",
@@ -65,6 +70,7 @@ export const TAKEOVER = {
   }),
   "takeover.compareDigests": setting(trueOrFalse(), {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "true",
     help: "Whether the copy is compared with ZooKeeper's digest after each transaction.",
@@ -72,6 +78,7 @@ export const TAKEOVER = {
   }),
   "takeover.adminPort": setting(wholeNumber("port", 0, 65_535), {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "none",
     help: "The admin port while Rookery follows, since ZooKeeper still has its own. /metrics and the console show the replication lag.",
@@ -79,6 +86,7 @@ export const TAKEOVER = {
   }),
   "takeover.wordPort": setting(wholeNumber("port", 0, 65_535), {
     group: "Takeover",
+    protection: "none",
     to: "program",
     fallback: "none",
     help: "A port that answers mntr and ruok while Rookery follows.",

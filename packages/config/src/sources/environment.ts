@@ -2,7 +2,7 @@
 
 import { closest } from "@rookery/protocol/internal";
 import { type Assignment, type ConfigurationInput, type SourceItem, warning } from "../input.ts";
-import { cleanValue, isRemoved, unknownKey } from "../keys.ts";
+import { cleanValue, isRemoved, misspeltProtection, unknownKey } from "../keys.ts";
 import type { NumberedKey } from "../settings.ts";
 import { NUMBERED, NUMBERED_KEYS, SETTING_KEYS, type SettingKey, variableOf } from "../settings.ts";
 import { ZOOKEEPER_KEYS } from "../zookeeper-keys.ts";
@@ -58,6 +58,9 @@ function otherVariable(given: Assignment, known: readonly string[]): SourceItem 
   if (zookeeper !== undefined) return { ...given, key: zookeeper };
   const bare = (name: string) => name.slice("ROOKERY_".length);
   const near = closest(bare(given.key), known.map(bare));
-  if (near === undefined) return warning("VARIABLE_UNKNOWN", `${given.place} is not a setting and has no effect`);
-  return unknownKey(given, near === bare(SERVER_VARIABLE) ? NUMBERED.server.variable : `ROOKERY_${near}`);
+  const spelling = near === bare(SERVER_VARIABLE) ? NUMBERED.server.variable : near && `ROOKERY_${near}`;
+  const key = SETTING_KEYS.find((key) => variableOf(key) === spelling) ?? misspeltProtection(given.key);
+  if (key !== undefined) return unknownKey(given, key, variableOf(key));
+  if (spelling !== undefined) return unknownKey(given, spelling);
+  return warning("VARIABLE_UNKNOWN", `${given.place} is not a setting and has no effect`);
 }

@@ -10,9 +10,11 @@ import {
   type SourceItem,
   warning,
 } from "../input.ts";
-import { cleanValue, familyOf, isSetting, unknownKey } from "../keys.ts";
+import { cleanValue, familyOf, misspeltProtection, unknownKey } from "../keys.ts";
+import { isProtective } from "../protections.ts";
 import { listOfKey } from "../settings/sasl.ts";
-import { checkIgnoredName } from "../system-properties.ts";
+import { isSetting } from "../settings.ts";
+import { checkIgnoredName, checkMisread } from "../system-properties.ts";
 import { parseProperties } from "../text/properties.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 
@@ -29,7 +31,12 @@ export function* fromFile({ file }: ConfigurationInput): Generator<SourceItem> {
   yield* mergeNumberedLists([...last.values()]);
 }
 
-export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generator<Finding, readonly Assignment[]> {
+export function* entriesOf({
+  path,
+  text,
+  latin1Lines = [],
+  hasBom,
+}: NamedFile): Generator<Finding, readonly Assignment[]> {
   const { entries, problems } = parseProperties(text);
   for (const { line, message } of problems)
     yield problem({ key: "", value: "", place: `${path}:${line}`, source: "file" }, message);
@@ -42,20 +49,31 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
         "CONFIG_NOT_UTF8",
         `${name} is not saved as UTF-8, and is read as ISO-8859-1, as by ZooKeeper (${place})`,
       );
-    const swallowed = entry.joined.find(isEntry);
-    if (swallowed !== undefined) {
-      yield warning(
-        "CONFIG_LINE_CONTINUED",
-        `the backslash at the end of a line makes ${JSON.stringify(redacted(swallowed))} a part of ${name} (${place})`,
-      );
+    const swallowed = entry.joined.filter(isEntry);
+    const protective = swallowed.find((line) => isProtective(settingOf(keyOfLine(line))));
+    const [shown] = protective === undefined ? swallowed : [protective];
+    if (shown !== undefined) {
+      const text = `the backslash at the end of a line makes ${JSON.stringify(redacted(shown))} a part of ${name}`;
+      yield protective === undefined
+        ? warning("CONFIG_LINE_CONTINUED", `${text} (${place})`)
+        : problem({ key: "", value: "", place, source: "file" }, `${text}: remove it`);
     }
     // A system property's name was copied into the file. ZooKeeper would prefix it with `zookeeper.` again.
     const key = name.replace(/^zookeeper\./, "");
     const given: Assignment = { key, ...cleanValue(entry.value), place, source: "file", entry };
-    const isOverlooked = key !== name && isSetting(listOfKey(key) ?? key);
+    const isOverlooked = key !== name && isSetting(settingOf(key));
+    // Java trims only ASCII, and takes a byte-order mark for a part of the first key.
+    const isLiteral =
+      name === entry.key &&
+      given.value === entry.value.replace(/^[\t-\r ]+|[\t-\r ]+$/g, "") &&
+      !(hasBom && entry.line === 1);
     if (key !== name && !isOverlooked && classifyZookeeperKey(key, given.value)?.type === "refuse")
-      yield unknownKey({ ...given, key: name }, undefined);
-    else if (!isOverlooked || (yield* checkIgnoredName(name, given))) all.push(given);
+      yield unknownKey({ ...given, key: name }, misspeltProtection(key));
+    else if (!isOverlooked || (yield* checkIgnoredName(name, given))) {
+      const checked = checkMisread(given, isLiteral);
+      if ("type" in checked) yield checked;
+      else all.push(checked);
+    }
   }
   return all;
 }
@@ -64,7 +82,7 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
 export function mergeNumberedLists(entries: readonly Assignment[]): readonly Assignment[] {
   const lists = new Map<string, Assignment>();
   for (const entry of entries) {
-    const key = listOfKey(entry.key) ?? entry.key;
+    const key = settingOf(entry.key);
     const before = lists.get(key);
     lists.set(
       key,
@@ -78,6 +96,14 @@ export function mergeNumberedLists(entries: readonly Assignment[]): readonly Ass
 
 /** Whether a line looks like a setting of its own, although a backslash has joined it to the line before. */
 function isEntry(line: string): boolean {
-  const [, key = ""] = /^([\w.]+)\s*[=:]/.exec(line) ?? [];
-  return isSetting(key) || familyOf(key) !== undefined || classifyZookeeperKey(key, "") !== undefined;
+  const key = keyOfLine(line);
+  return isSetting(settingOf(key)) || familyOf(key) !== undefined || classifyZookeeperKey(key, "") !== undefined;
+}
+
+function keyOfLine(line: string): string {
+  return /^([\w.]+)\s*[=:]/.exec(line)?.[1] ?? "";
+}
+
+function settingOf(key: string): string {
+  return listOfKey(key) ?? key;
 }

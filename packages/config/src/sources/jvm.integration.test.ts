@@ -80,16 +80,26 @@ describe("the scripts beside zoo.cfg", () => {
     expect([values, warnings]).toEqual([{ maxCnxns: 7 }, []]);
   });
 
-  it("a script is the origin of its flags, and overrides the environment, whose other flags stay except skipACL", () => {
-    const variables = { JVMFLAGS: "-Djute.maxbuffer=2000000 -Dzookeeper.superUser=ann -Dzookeeper.skipACL=yes" };
+  it("a script is the origin of its flags, and overrides the environment, whose other flags stay", () => {
+    const variables = { JVMFLAGS: `-Djute.maxbuffer=2000000 ${DEMAND}=eu` };
     const first = { "zookeeper-env.sh": "N=7 SERVER_JVMFLAGS=-Djute.maxbuffer=4194304" };
     const input = inputOf(SET.replace("7", "$N"), variables, first);
     expect([...started(input).origins.values()].map(({ value, place }) => [value, place])).toEqual([
       ["4194304", input.at("zookeeper-env.sh")],
-      ["ann", "variable JVMFLAGS"],
+      ["eu", "variable JVMFLAGS"],
       ["7", input.at("java.env")],
     ]);
   });
+
+  it.each(["skipACL=yes", "ssl.clientAuth=none", "superUser=ann", "forceSync=no"])(
+    "a script that drops %s from the environment stops the start, since ZooKeeper ran without it",
+    (setting) => {
+      const variables = { JVMFLAGS: `-Dzookeeper.${setting}` };
+      expect(() => started(inputOf(SET, variables))).toThrow("A start script overwrites -Dzookeeper.");
+      const keeping = started(inputOf('JVMFLAGS="$JVMFLAGS -Xmx1g"', variables));
+      expect(Object.keys(keeping.values)).toEqual([setting.replace(/=.*/, "")]);
+    },
+  );
 
   it.each([
     [`${SET}\nPASSWORD="hunter2`, "syntax error at"],
@@ -383,14 +393,15 @@ describe("flags for a JVM", () => {
   });
 
   it.each([
-    [{ JVMFLAGS: '-Dzookeeper.skipACL="yes"' }, "", "no"],
-    [{ KAFKA_OPTS: "-Dzookeeper.skipACL=y'e's" }, "", "no"],
-    [{}, 'skipACL="yes"', "no"],
+    [{ JVMFLAGS: '-Dzookeeper.skipACL="yes"' }, "", "refused"],
+    [{ KAFKA_OPTS: "-Dzookeeper.skipACL=y'e's" }, "", "refused"],
+    [{}, 'skipACL="yes"', "refused"],
     [{ JAVA_TOOL_OPTIONS: '-Dzookeeper.skipACL="yes"' }, "", "yes"],
     [{ ROOKERY_SKIP_ACL: '"yes"' }, "", "yes"],
-  ])("quotes that ZooKeeper would see keep ACLs on: %j %s", (variables, text, skipACL) => {
+  ])("quotes that ZooKeeper would see never switch ACLs off: %j %s", (variables, text, skipACL) => {
     const input = inputOf(undefined, variables);
-    expect(started({ ...input, file: { ...input.file, text } }).values).toEqual({ skipACL });
+    const outcome = configure({ ...input, file: { ...input.file, text } });
+    expect(outcome.ok ? outcome.configuration.values.skipACL : "refused").toBe(skipACL);
   });
 
   it("JVM flags without effect are listed in one line, without their values", () => {

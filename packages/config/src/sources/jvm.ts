@@ -3,18 +3,19 @@
  * zoo.cfg. Source: bin/zkEnv.sh and bin/zkServer.sh of ZooKeeper, and Kafka's zookeeper-server-start.sh.
  */
 import { resolve } from "node:path";
-import { closest } from "@rookery/protocol/internal";
 import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
-import { cleanValue, isRemoved, isSetting, wouldProtect } from "../keys.ts";
+import { cleanValue, isRemoved, misspeltProtection, unknownKey } from "../keys.ts";
+import { isProtective } from "../protections.ts";
 import { listOfKey } from "../settings/sasl.ts";
-import { SETTING_KEYS } from "../settings.ts";
-import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-properties.ts";
+import { isSetting } from "../settings.ts";
+import { checkIgnoredName, checkMisread, isPropertyName, jvmFlagOf } from "../system-properties.ts";
 import { argumentsOf, jaasFilePath, propertyOf, quotedWordsOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { mergeNumberedLists } from "./file.ts";
 import type { Flag } from "./scripts/context.ts";
 import { evaluateScripts } from "./scripts/evaluate.ts";
+import { weakens } from "./scripts/protection.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
 const VARIABLES = [
@@ -29,7 +30,7 @@ const VARIABLES = [
 /** Java itself splits these into words, and removes quotes. */
 const JAVA_VARIABLE = /_OPTIONS$/;
 
-/** Every setting may be given in these variables. Elsewhere only ZooKeeper's system properties count. */
+/** Every setting that is not protective may be given in these. Elsewhere only ZooKeeper's system properties count. */
 const EXPLICIT_ORIGINS = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
 /** Properties that nearly every start script sets, for the Java server's logging. */
 const LOGGING_PROPERTIES = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
@@ -69,11 +70,12 @@ export function jvmOf(
   return { flags, properties, findings: [...findings, ...faults] };
 }
 
-/** A shell passes the quotes in a variable on to Java. They are removed here, unless that could disable ACLs. */
+/** A shell passes the quotes in a variable on to Java. They are removed here, unless that would weaken a protection. */
 function wordsOfShell(value: string): readonly string[] {
-  return quotedWordsOf(value).flatMap((word) =>
-    DISABLES_ACLS.test(propertyOf(word)?.[0] ?? "") ? word : wordsOf(word),
-  );
+  return quotedWordsOf(value).flatMap((word) => {
+    const words = wordsOf(word);
+    return word.startsWith("-D") && words.some((word) => weakens({ word })) ? word : words;
+  });
 }
 
 /** @param path - The JAAS file that a source with higher precedence names. */
@@ -92,22 +94,22 @@ export function* fromJvm(input: ConfigurationInput, jvm = jvmOf(input, "unneeded
     const setting = listOfKey(key) ?? key;
     if (isRemoved(key)) given.set(key, one);
     else if (!isSetting(setting)) {
-      if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
-      else if (name !== key && isMisspeltProtection(one)) given.set(key, one);
+      const near = isForJaas(name) ? undefined : misspeltProtection(name);
+      if (near !== undefined)
+        yield unknownKey({ ...one, key: `-D${name}` }, near, jvmFlagOf(near) ?? `${near} in zoo.cfg`);
+      else if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
       else if (flag.word.startsWith("-") && !isForJaas(name)) unused.push(flag);
-    } else if (isPropertyName(name)) given.set(key, one);
-    else if (!EXPLICIT_ORIGINS.includes(flag.place)) unused.push(flag);
+    } else if (isPropertyName(name)) {
+      const checked = checkMisread(one, one.value === value);
+      if ("type" in checked) yield checked;
+      else given.set(key, checked);
+    } else if (!EXPLICIT_ORIGINS.includes(flag.place) && !isProtective(setting)) unused.push(flag);
     else if (yield* checkIgnoredName(`-D${name}`, one)) given.set(key, one);
   }
   yield* mergeNumberedLists([...given.values()]);
   if (unused.length === 0) return;
   const text = `these JVM flags have no effect: ${describeFlags(unused).join("; ")}`;
   yield unused.some(isServerFlag) ? warning("JVM_FLAGS_IGNORED", text) : note("JVM_FLAGS_IGNORED", text);
-}
-
-/** Such a key gets a warning of its own, which names the nearest known key. */
-function isMisspeltProtection({ key, value }: Assignment): boolean {
-  return classifyZookeeperKey(key, value) === undefined && wouldProtect(closest(key, SETTING_KEYS), value);
 }
 
 /** Whether a flag is meant for the server itself, and not for the JVM or a library. */

@@ -14,7 +14,10 @@ describe("a text file", () => {
       "UTF-16 without a mark": utf16,
       "UTF-16, big-endian, without a mark": Buffer.from(utf16).swap16(),
     };
-    for (const [form, bytes] of Object.entries(forms)) expect(decodeText(bytes), form).toEqual({ text });
+    for (const [form, bytes] of Object.entries(forms)) {
+      const bom = form === "UTF-8 with a byte-order mark" ? { hasBom: true } : {};
+      expect(decodeText(bytes), form).toEqual({ text, ...bom });
+    }
     expect(decodeText(Buffer.from("1\r\n", "utf16le"))).toEqual({ text: "1\r\n" });
     expect(decodeText(Buffer.alloc(0))).toEqual({ text: "" });
   });

@@ -9,6 +9,8 @@ export interface TextFile {
    * files.
    */
   readonly latin1Lines?: readonly number[];
+  /** The file is UTF-8 with a byte-order mark, which `text` lacks. */
+  readonly hasBom?: true;
 }
 
 /**
@@ -18,8 +20,9 @@ export interface TextFile {
 export function decodeText(bytes: Uint8Array): TextFile {
   const order = utf16Order(bytes);
   if (order !== undefined) return { text: decodeUtf16(bytes, order) };
+  const bom = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? ({ hasBom: true } as const) : {};
   try {
-    return { text: new TextDecoder("utf-8", { fatal: true }).decode(bytes) };
+    return { text: new TextDecoder("utf-8", { fatal: true }).decode(bytes), ...bom };
   } catch {
     const latin1Lines: number[] = [];
     // Latin-1 has a character for each byte, and no byte of a multi-byte UTF-8 character is a line end.
@@ -30,7 +33,7 @@ export function decodeText(bytes: Uint8Array): TextFile {
       if (/[\x80-\xff]/.test(line.replace(UTF8_LETTERS, ""))) latin1Lines.push(at + 1);
       return line.replace(UTF8_LETTERS, (letter) => Buffer.from(letter, "latin1").toString("utf8"));
     });
-    return { text: texts.join("").replace(/^\ufeff/, ""), latin1Lines };
+    return { text: texts.join("").replace(/^\ufeff/, ""), latin1Lines, ...bom };
   }
 }
 

@@ -6,7 +6,7 @@ import type { ConfigurationInput, NamedFile } from "../../input.ts";
 
 export type Script = { readonly path: string; readonly text: string };
 export type Variables = Readonly<Record<string, string | undefined>>;
-/** A word of a JVM's command line. `fault` says why the file of options that it names cannot be read. */
+/** A word of a JVM's command line. `fault` says why it stops the start, such as an unreadable file of options. */
 export type Flag = { readonly word: string; readonly place: string; readonly fault?: string };
 
 export interface Evaluation {

@@ -1,13 +1,13 @@
 /** Finds the flags that admitted scripts set, when they run one after the other in the same shell. */
 import { join, resolve } from "node:path";
 import { type Finding, warning } from "../../input.ts";
-import { DISABLES_ACLS } from "../../system-properties.ts";
 import { propertyOf } from "../../text/jvm-flags.ts";
 import { type Admission, admit, NO_SCRIPT } from "./admission.ts";
 import { type Finished, runInBash } from "./bash.ts";
 import { hasInclude } from "./commands.ts";
 import type { Flag, Script, ScriptContext, Variables } from "./context.ts";
 import { realPathOf } from "./ownership.ts";
+import { weakens } from "./protection.ts";
 import { type Inexact, readUnfinished, withoutWeakening } from "./unfinished.ts";
 
 export interface Shell {
@@ -96,16 +96,16 @@ function flagsOf(stage: Variables, script: Script, shell: Shell, { flagsIn }: Sc
 
 /**
  * The flags after the last script, preceded by those of the environment and of a redirected java.env. So a script that
- * overwrites a variable cannot drop their protections by accident: it must give the property another value. It does
- * drop their flags that would disable ACLs.
+ * overwrites a variable cannot drop their protections by accident: it must give the property another value. If it drops
+ * a flag that weakens a protection, ZooKeeper ran without that flag, and the start is refused.
  */
 function commandLineOf(
   inherited: readonly Flag[],
   flagsByStage: readonly (readonly Flag[])[],
   redirected: readonly Flag[] = [],
 ): Flag[] {
-  const kept = [...inherited, ...redirected].filter((flag) => !disablesAcls(flag));
   const final = flagsByStage.at(-1) ?? [];
+  const kept = [...inherited, ...redirected];
 
   // A variable carries a flag through all later scripts. Messages must name the place that set it first.
   const origins = new Map<string, Flag>();
@@ -114,10 +114,12 @@ function commandLineOf(
   }
   const flags = [...kept, ...final].map((flag) => origins.get(flag.word) ?? flag);
   // The last value of a property wins, so a repeated flag keeps its last position.
-  return flags.filter((flag, at) => flags.lastIndexOf(flag) === at);
+  return flags.filter((flag, at) => flags.lastIndexOf(flag) === at).map((flag) => checkDropped(flag, final));
 }
 
-function disablesAcls({ word }: Flag): boolean {
-  const [name = ""] = propertyOf(word) ?? [];
-  return DISABLES_ACLS.test(name);
+function checkDropped(flag: Flag, final: readonly Flag[]): Flag {
+  const [name] = propertyOf(flag.word) ?? [];
+  if (!weakens(flag) || final.some(({ word }) => propertyOf(word)?.[0] === name)) return flag;
+  const fault = `A start script overwrites -D${name}, so ZooKeeper ignores it: set it in zoo.cfg if you want it, and remove the flag`;
+  return { ...flag, fault };
 }

@@ -37,7 +37,7 @@ import { propertyOf } from "../../text/jvm-flags.ts";
 import type { Unfinished } from "./bash.ts";
 import type { Flag, Script, Variables } from "./context.ts";
 import { plainValues } from "./plain.ts";
-import { effectOf, mayBearOnSecurity } from "./protection.ts";
+import { mayBearOnSecurity, weakens } from "./protection.ts";
 import { refusal } from "./refusal.ts";
 
 /** An unfinished run whose scripts have commands that were left out. `place` names the scripts. */
@@ -72,9 +72,4 @@ export function refusalsForTwoValues(runs: readonly Inexact[], flags: readonly F
   const name = overridden.find(mayBearOnSecurity);
   if (!name) return [];
   return runs.map(({ place, why, isTransient }) => refusal(place, `${why}, and -D${name} has two values`, isTransient));
-}
-
-function weakens({ word }: Flag): boolean {
-  const property = propertyOf(word);
-  return property !== undefined && effectOf(...property) === "weakens";
 }

@@ -1,0 +1,70 @@
+/** What the table of settings says about protections: which keys decide one, and which values weaken it. */
+import type { Setting } from "./settings/setting.ts";
+import { isSetting, SETTINGS } from "./settings.ts";
+import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
+
+export type Effect = "protects" | "weakens" | "none";
+
+/**
+ * Matches `DigestAuthenticationProvider.superDigest` and `X509AuthenticationProvider.superUser`. The table marks these
+ * as restrictions because they hold credentials, but each adds a superuser.
+ */
+const ADDS_SUPERUSER = /\.(superDigest|superUser)$/;
+const FOUR_LETTER_WORDS = "4lw.commands.whitelist";
+/** Matches `ssl.protocol` and `ssl.enabledProtocols`. */
+const PROTOCOLS_KEY = /protocols?$/i;
+/** Matches `TLSv1` and `TLSv1.3,TLSv1.1`, but not `TLSv1.2`. */
+const OLD_TLS = /(^|,)\s*TLSv1(\.1)?\s*(,|$)/;
+
+/** Whether a setting, or one of ZooKeeper's keys that this server refuses, decides a protection. */
+export function isProtective(key: string | undefined): boolean {
+  return key !== undefined && protectionOf(key) !== "none";
+}
+
+/** @param value - Undefined for an unknown value. That `protects` if some value would. */
+export function effectOfValue(key: string, value: string | undefined): Effect {
+  if (!isProtective(key)) return "none";
+  if (isSwitch(key)) return effectOfSwitch(key, value);
+  if (allowsOnlyDefaultWords(key, value)) return "none";
+
+  const grantsAccess = protectionOf(key) === "permits" || ADDS_SUPERUSER.test(key);
+  const clearsProtection = value === "";
+  const allowsOldTls = PROTOCOLS_KEY.test(key) && OLD_TLS.test(value ?? "");
+  return grantsAccess || clearsProtection || allowsOldTls ? "weakens" : "protects";
+}
+
+/** Undefined for a key that is no switch. */
+export function defaultOfSwitch(key: string): string | undefined {
+  return isSetting(key) && isSwitch(key) ? SETTINGS[key].fallback : undefined;
+}
+
+function protectionOf(key: string): Setting["protection"] {
+  if (isSetting(key)) return SETTINGS[key].protection;
+  return decidesAccess(key) && classifyZookeeperKey(key, "")?.type === "refuse" ? "restricts" : "none";
+}
+
+/** A switch that restricts protects while it is on. One that permits, such as `skipACL`, protects while it is off. */
+function effectOfSwitch(key: string, value: string | undefined): Effect {
+  if (value === undefined) return "protects";
+  const isOn = value.toLowerCase() === valueForOn(key);
+  const protectsWhenOn = protectionOf(key) === "restricts";
+  return isOn === protectsWhenOn ? "protects" : "weakens";
+}
+
+/** A list of four-letter words that adds nothing to the default is harmless. */
+function allowsOnlyDefaultWords(key: string, value: string | undefined): boolean {
+  if (key !== FOUR_LETTER_WORDS || value === undefined) return false;
+  const defaults = SETTINGS[FOUR_LETTER_WORDS].fallback.split(",");
+  return value.split(",").every((word) => defaults.includes(word));
+}
+
+function isSwitch(key: string): boolean {
+  return valueForOn(key) !== undefined;
+}
+
+/** The value that turns a switch on. `clientAuth` counts as a switch, since only `need` keeps anybody out. */
+function valueForOn(key: string): string | undefined {
+  if (!isSetting(key)) return undefined;
+  const { bare }: Setting = SETTINGS[key];
+  return key.endsWith(".clientAuth") ? "need" : bare;
+}
