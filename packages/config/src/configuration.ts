@@ -89,8 +89,8 @@ function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETT
 }
 
 /**
- * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and no protection
- * depends on it.
+ * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and no
+ * protection depends on it.
  */
 function isIgnorable({ key, near, source }: Problem, values: Values): boolean {
   return source === "jvm" && values.strictConfig !== true && !isRemoved(key) && !isProtective(near ?? key);

@@ -38,7 +38,9 @@ export function* checkProtections(
   if (properties.get(JAVA_REVOCATION)?.toLowerCase() === "true") yield* checkRevocation(chosen.values);
 }
 
-/** A switch that is set to false is the operator's decision, as in a rolling change. Only a missing one is a mistake. */
+/**
+ * A switch that is set to false is the operator's decision, as in a rolling change. Only a missing one is a mistake.
+ */
 function* checkSwitches(chosen: Selection, ensemble: Ensemble | undefined): Generator<Finding> {
   const { values } = chosen;
   const lacks = (...keys: readonly SettingKey[]) => keys.every((key) => values[key] === undefined);

@@ -35,7 +35,7 @@ export function effectOfValue(key: string, value: string | undefined): Effect {
 
 /** Undefined for a key that is no switch. */
 export function defaultOfSwitch(key: string): string | undefined {
-  return isSetting(key) && isSwitch(key) ? SETTINGS[key].fallback : undefined;
+  return isSetting(key) && isSwitch(key) ? SETTINGS[key].fallback.replace(/ \(.*/, "") : undefined;
 }
 
 function protectionOf(key: string): Setting["protection"] {

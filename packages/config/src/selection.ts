@@ -18,7 +18,8 @@ export class Selection {
     // Flags and variables are Rookery's own: ZooKeeper has never started with them.
     const isZooKeepers = given.source === "file" || given.source === "jvm";
     const { allowed, secret }: Setting = SETTINGS[key];
-    // Any text is a valid name, path or list, so the words of a comment would become part of it. A password may have a #.
+    // Any text is a valid name, path or list, so the words of a comment would become part of it. A password may have a
+    // #.
     const hasComment = isProtective(key) && secret !== true && isCommented(given.value);
     if (!hasComment && this.#take(key, given)) return [];
     const mistake =

@@ -93,7 +93,8 @@ export function checkMisread(given: Assignment, isLiteral: boolean): SourceItem 
 
 /**
  * What ZooKeeper makes of a value that its setting does not allow: another value, or the default if `value` is
- * undefined. Undefined if ZooKeeper does not start with it, would do what this server cannot, or would guess at a protection.
+ * undefined. Undefined if ZooKeeper does not start with it, would do what this server cannot, or would guess at a
+ * protection.
  */
 export function asJavaReads(key: SettingKey, text: string): { readonly value: string | undefined } | undefined {
   const { ours, bare, numeric }: Setting = SETTINGS[key];

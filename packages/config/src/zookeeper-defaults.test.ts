@@ -10,6 +10,8 @@ import { SETTING_KEYS, SETTINGS, toOptions } from "./settings.ts";
 const DIFFERENT: Readonly<Record<string, string>> = {
   "4lw.commands.whitelist": "ruok, mntr and isro are on for probes; they show no znode",
   "admin.serverAddress": "the admin server is on loopback until somebody opens it",
+  "client.certReload": "a withdrawn certificate must stop working without a restart",
+  sslQuorumReloadCertFiles: "a withdrawn certificate must stop working without a restart",
   extendedTypesEnabled: "TTL znodes can be created; only a client that asks for one gets one",
   initLimit: "ZooKeeper has no default, and refuses to start",
   syncLimit: "ZooKeeper has no default, and refuses to start",
@@ -31,7 +33,7 @@ const NOT_IN_THE_JARS: readonly (string | RegExp)[] = [
   // Read by a computed name, or compared with one word.
   /^kerberos\.remove(Host|Realm)FromPrincipal$/,
   /^(authProvider|admin\.enableServer|audit\.impl\.class|SASLAuthenticationProvider\.superPassword)$/,
-  // Initial values of fields. Here they are limits only if they are set.
+  // Initial values of fields.
   /^multiRead\./,
   // Not a key of Apache ZooKeeper's server.
   "clickhouseExtensions",
@@ -65,7 +67,7 @@ describe.each(["3.8.6", "3.9.5", "3.10.0"])("the defaults, compared with ZooKeep
 
   // kills mutation: keep-unused-containers
   it("a server without settings has the options that ZooKeeper's defaults would give it", () => {
-    expect(compared.length).toBeGreaterThan(80);
+    expect(SHARED.filter((key) => theirs.has(key)).length).toBeGreaterThan(86);
     const values = Object.fromEntries(
       compared.map((key) => {
         const parsed = settingOf(key).schema.safeParse(theirs.get(key) as string);

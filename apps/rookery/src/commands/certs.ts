@@ -160,14 +160,12 @@ ${prefix}.trustStore.location=${join(directory, "ca.pem")}
 `;
   const clients = `# For clients: TLS on a port of its own. Leave out clientPort to have no other.
 secureClientPort=2281
-${stores("ssl")}client.certReload=true
-`;
+${stores("ssl")}`;
   const servers = `
 # Among the servers. To switch an ensemble that runs without: portUnification=true on all, one by one, then sslQuorum=true on all, one
 # by one, then take portUnification away.
 sslQuorum=true
-${stores("ssl.quorum")}sslQuorumReloadCertFiles=true
-`;
+${stores("ssl.quorum")}`;
   return escaped(ensemble ? clients + servers : clients);
 }
 

@@ -234,7 +234,7 @@ export const SECURE = {
     group: "TLS",
     protection: "restricts",
     to: "tls.reload",
-    fallback: `${TLS_DEFAULTS.reload}`,
+    fallback: `${TLS_DEFAULTS.reload} (ZooKeeper: false)`,
     help: "Reload changed key stores, trust stores and CRL files, without a restart and without closing connections.",
   }),
   "netty.server.outstandingHandshake.limit": setting(orMinusOne(wholeNumber("connections", 1), "no limit"), {
@@ -274,7 +274,7 @@ export const SECURE = {
     group: "TLS between servers",
     protection: "restricts",
     to: "peerTls.reload",
-    fallback: `${TLS_DEFAULTS.reload}`,
+    fallback: `${TLS_DEFAULTS.reload} (ZooKeeper: false)`,
     help: "Reload changed key stores, trust stores and CRL files for connections between servers, without a restart.",
   }),
   ...withPrefix("ssl.quorum", "peerTls", "TLS between servers"),

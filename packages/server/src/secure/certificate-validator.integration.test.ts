@@ -482,7 +482,7 @@ describe("a server with TLS", () => {
 
   it("a server takes a changed list into use, also for earlier TLS sessions", async () => {
     const dave = forge("dave", issuing);
-    const tls = { ...trusting([root], listOf(root) + listOf(issuing)), reload: true };
+    const tls = { ...trusting([root], listOf(root) + listOf(issuing)) };
     const knock = await CLIENT_PORT.open(tls);
     const hers = await knock([alice, issuing]);
     const his = await knock([dave, issuing]);
@@ -519,7 +519,7 @@ describe("a server with TLS", () => {
   });
 
   it("a server serves a chain that is out of order once the trust store has its root", async () => {
-    const knock = await CLIENT_PORT.open({ ...trusting([twin]), reload: true });
+    const knock = await CLIENT_PORT.open({ ...trusting([twin]) });
     const chain: Chain = [forge("deep", lower), issuing, lower];
     expect((await knock(chain)).verdict).toContain("no CA");
     files.file(`${count}.pem`, toPem(root.certificate));

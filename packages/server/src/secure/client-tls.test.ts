@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { copyFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { connect as connectPlain, type Socket } from "node:net";
 import { type ConnectionOptions, connect } from "node:tls";
 import {
@@ -84,6 +84,9 @@ function ints(...values: readonly number[]): Buffer {
 function frame(body: Buffer): Buffer {
   return Buffer.concat([ints(body.length), body]);
 }
+
+/** The test polls the files itself. */
+const UNTIMED: typeof RUNTIME = { ...RUNTIME, every: () => ({ stop() {} }) };
 
 describe("TLS for clients", () => {
   it("a server serves the plain and the secure port, and identifies a client by its certificate", async () => {
@@ -231,7 +234,7 @@ describe("TLS for clients", () => {
       renameSync(`${link}.new`, link);
     };
     pointTo(certificates.store("first.pem", name("first")));
-    await using server = await serve({ keyStore: link, reload: true });
+    await using server = await serve({ keyStore: link });
     const shown = async () => {
       const socket = connect({ port: server.port, ca, host: "127.0.0.1", ...pemPair(client) });
       await once(socket, "secureConnect");
@@ -262,7 +265,7 @@ describe("TLS for clients", () => {
     const serverTrustStore = `${certificates.directory}/clients.p12`;
     writeFileSync(serverTrustStore, await trustPkcs12([clients.certificate], "own"));
     const serverTrustStorePasswordPath = certificates.file("clients.password", "own\n");
-    await using server = await serve({ serverTrustStore, serverTrustStorePasswordPath, reload: true });
+    await using server = await serve({ serverTrustStore, serverTrustStorePasswordPath });
     expect([await ask(server.port, app), await ask(server.port, client)]).toEqual(["imok", ""]);
     writeFileSync(serverTrustStore, await trustPkcs12([], "own"));
     await expect.poll(() => ask(server.port, app), { interval: 100 }).toBe("");
@@ -278,10 +281,41 @@ describe("TLS for clients", () => {
   it("a server stops trusting the last CA when it is removed from the trust store", async () => {
     const trustStore = `${certificates.directory}/withdrawn.p12`;
     writeFileSync(trustStore, await trustPkcs12([authority.certificate], "secret"));
-    await using server = await serve({ trustStore, trustStorePassword: "secret", reload: true });
+    await using server = await serve({ trustStore, trustStorePassword: "secret" });
     expect(await ask(server.port, client)).toBe("imok");
     writeFileSync(trustStore, await trustPkcs12([], "secret"));
     await expect.poll(() => ask(server.port, client), { interval: 100 }).toBe("");
+  });
+
+  it("a missing key store does not keep a withdrawn CA trusted", async () => {
+    const keyStore = certificates.store("vanishing.pem", certificates.issue({ commonName: "own" }));
+    const trustStore = certificates.file("replaced.pem", toPem(authority.certificate));
+    const warn = vi.fn();
+    const identity = await TlsIdentity.open("clients", { keyStore, trustStore }, UNTIMED, { ...SILENT, warn });
+    const successor = createAuthority({ commonName: "Successor", ...validity(-1, 99) });
+    rmSync(keyStore);
+    writeFileSync(trustStore, toPem(successor.certificate));
+    await identity.poll();
+    expect(identity.material.trust.anchors.map(({ x509 }) => x509.subject)).toEqual(["CN=Successor"]);
+    expect(identity.material.certificate.subject).toBe("CN=own");
+    expect(JSON.stringify(warn.mock.calls)).toContain("vanishing.pem cannot be read");
+  });
+
+  it("a reload that failed is repeated after a minute, though no file has changed", async () => {
+    const keyStore = certificates.store("retried.pem", certificates.issue({ commonName: "first" }));
+    let nowMs = Date.now();
+    const identity = await TlsIdentity.open("clients", { keyStore }, { ...UNTIMED, wallMs: () => nowMs }, SILENT);
+    const onChange = vi.fn().mockImplementationOnce(() => {
+      throw new Error("too many open files");
+    });
+    identity.onChange = onChange;
+    certificates.store("retried.pem", certificates.issue({ commonName: "the second" }));
+    await identity.poll();
+    await identity.poll();
+    expect(onChange).toHaveBeenCalledTimes(1);
+    nowMs += 60_000;
+    await identity.poll();
+    expect(onChange).toHaveBeenCalledTimes(2);
   });
 
   it("a server presents the valid one of several certificates, and the next when that expires", async () => {

@@ -1,18 +1,21 @@
 /**
- * This server's current key and trust store. The files are not watched. If `reload` is set, the server compares their
- * times, sizes and inode numbers once per second. So it also notices a secret that changes by a symbolic link or on a
- * network disk. Bad files change nothing; the server only logs a warning.
+ * This server's current key store, trust store and CRLs. The files are not watched. Unless `reload` is off, the server
+ * compares their times, sizes and inode numbers once per second. So it also notices a secret that changes by a symbolic
+ * link or on a network disk. A file that cannot be used keeps its previous content, and causes a warning.
  */
 import { stat } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
 import { usableSuites } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../runtime-interfaces.ts";
 import { CertificateValidator } from "./certificate-validator.ts";
 import { earliestExpiryMs, earliestRenewalMs, warnOfExpiry } from "./expiry-warnings.ts";
-import { filesOf, loadMaterial, type Material } from "./material.ts";
+import { loadMaterial, type Material, sourcesOf } from "./material.ts";
 import { type SettledTlsOptions, TLS_DEFAULTS, type TlsOptions } from "./tls-options.ts";
 
 const POLL_MS = 1000;
+/** A file may be unreadable for a passing reason, such as a lack of file descriptors. */
+const RETRY_MS = 60_000;
 const HOUR_MS = 3_600_000;
 
 /** What a port needs of an identity. An I/O thread has a copy that the main thread updates. */
@@ -29,6 +32,7 @@ export class TlsIdentity {
   private readonly runtime: Runtime;
   private readonly timers: Timer[] = [];
   private version: string;
+  private retryAtMs = Number.POSITIVE_INFINITY;
   private isPolling = false;
   private closed = false;
 
@@ -103,29 +107,52 @@ export class TlsIdentity {
       const version = readsFiles ? await versionOf(this.options) : this.version;
       const hasChanged = version !== this.version;
       const nowMs = this.runtime.wallMs();
-      if (!hasChanged && nowMs < this.material.nextChoiceMs) return;
       this.version = version;
-      // A choice that fails is not repeated each second.
-      if (!hasChanged) this.material = { ...this.material, nextChoiceMs: Number.POSITIVE_INFINITY };
-      const material = await loadMaterial(this.options, hasChanged ? new Map() : this.material.files, nowMs);
-      if (this.closed) return;
-      this.material = material;
-      this.onChange(material);
-      const { subject, validTo } = material.certificate;
-      this.logger.info(
-        { code: "CERTIFICATES_RELOADED", for: this.name, subject, validTo },
-        "reloaded the certificates; new connections use them",
-      );
-      this.checkExpiry();
+      if (hasChanged || nowMs >= this.retryAtMs) await this.reload(hasChanged, nowMs);
+      else if (nowMs >= this.material.nextChoiceMs) await this.chooseAgain(nowMs);
     } catch (error) {
-      const reason = (error as Error).message;
-      this.logger.warn(
-        { code: "CERTIFICATE_RELOAD_FAILED", for: this.name, reason },
-        "cannot reload the certificates; the previous ones stay in use until the files change again",
-      );
+      this.warnOfFailure(error);
     } finally {
       this.isPolling = false;
     }
+  }
+
+  private async reload(hasChanged: boolean, nowMs: number): Promise<void> {
+    this.retryAtMs = Number.POSITIVE_INFINITY;
+    try {
+      this.use(await loadMaterial(this.options, new Map(), nowMs));
+    } catch (error) {
+      this.retryAtMs = nowMs + RETRY_MS;
+      if (hasChanged) this.warnOfFailure(error);
+      const material = await withUsableFiles(this.options, this.material, nowMs);
+      if (!isDeepStrictEqual(material.files, this.material.files)) this.use(material);
+    }
+  }
+
+  private async chooseAgain(nowMs: number): Promise<void> {
+    // A choice that fails is not repeated each second.
+    this.material = { ...this.material, nextChoiceMs: Number.POSITIVE_INFINITY };
+    this.use(await loadMaterial(this.options, this.material.files, nowMs));
+  }
+
+  private use(material: Material): void {
+    if (this.closed) return;
+    this.material = material;
+    this.onChange(material);
+    const { subject, validTo } = material.certificate;
+    this.logger.info(
+      { code: "CERTIFICATES_RELOADED", for: this.name, subject, validTo },
+      "reloaded the certificates; new connections use them",
+    );
+    this.checkExpiry();
+  }
+
+  private warnOfFailure(error: unknown): void {
+    if (this.closed) return;
+    this.logger.warn(
+      { code: "CERTIFICATE_RELOAD_FAILED", for: this.name, reason: (error as Error).message },
+      "cannot reload the certificates; the previous ones stay in use until this file is usable",
+    );
   }
 
   private checkExpiry(): void {
@@ -133,15 +160,26 @@ export class TlsIdentity {
   }
 }
 
+/** Reads each store and CRL file by itself, so that a missing or corrupt one delays no revocation in another. */
+async function withUsableFiles(options: SettledTlsOptions, previous: Material, nowMs: number): Promise<Material> {
+  let material = previous;
+  for (const source of sourcesOf(options)) {
+    const others = new Map([...material.files].filter(([file]) => !source.includes(file)));
+    material = await loadMaterial(options, others, nowMs).catch(() => material);
+  }
+  return material;
+}
+
 /** A text that differs from one version of the files to another. */
 async function versionOf(options: SettledTlsOptions): Promise<string> {
-  const versions = filesOf(options).map(async (file) => {
-    try {
-      const { mtimeMs, ctimeMs, size, ino } = await stat(file);
-      return `${mtimeMs} ${ctimeMs} ${size} ${ino}`;
-    } catch (error) {
-      return `${(error as NodeJS.ErrnoException).code}`;
-    }
-  });
-  return (await Promise.all(versions)).join(", ");
+  const versions: string[] = [];
+  // One at a time, so that a hung network disk cannot take all the threads that flush the log.
+  for (const file of sourcesOf(options).flat()) {
+    const version = await stat(file).then(
+      ({ mtimeMs, ctimeMs, size, ino }) => `${mtimeMs} ${ctimeMs} ${size} ${ino}`,
+      ({ code }: NodeJS.ErrnoException) => `${code}`,
+    );
+    versions.push(version);
+  }
+  return versions.join(", ");
 }

@@ -41,12 +41,12 @@ export interface Material {
   readonly dialling?: Material;
 }
 
-/** All files that the options name, for detecting changes. */
-export function filesOf(options: SettledTlsOptions): readonly string[] {
-  const stores = (["keyStore", "trustStore", "serverTrustStore", "clientKeyStore"] as const).flatMap((store) =>
-    options[store] === undefined ? [] : [options[store], options[`${store}PasswordPath`]],
-  );
-  return [...stores, ...options.revocationLists].filter((file) => file !== undefined);
+/** The files that the options name: each store with its password file, and each CRL file. */
+export function sourcesOf(options: SettledTlsOptions): readonly (readonly string[])[] {
+  const stores = (["keyStore", "trustStore", "serverTrustStore", "clientKeyStore"] as const)
+    .filter((store) => options[store] !== undefined)
+    .map((store) => [options[store], options[`${store}PasswordPath`]].filter((file) => file !== undefined));
+  return [...stores, ...options.revocationLists.map((file) => [file])];
 }
 
 /** Throws a {@link StoreError} for settings that cannot work, whatever the files hold. */

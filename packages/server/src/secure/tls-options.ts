@@ -49,7 +49,7 @@ export interface TlsOptions {
    * ssl.handshakeDetectionTimeoutMillis
    */
   readonly detectionMs?: number;
-  /** Whether files are read again when they change. client.certReload, sslQuorumReloadCertFiles */
+  /** Whether files are read again when they change. The default is true. client.certReload, sslQuorumReloadCertFiles */
   readonly reload?: boolean;
 }
 
@@ -78,7 +78,7 @@ export const TLS_DEFAULTS: SettledTlsOptions = {
   checkHostNames: true,
   checkClientHostNames: false,
   detectionMs: 5000,
-  reload: false,
+  reload: true,
 };
 
 /**
