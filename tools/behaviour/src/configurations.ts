@@ -1,6 +1,7 @@
 /** The servers the suite runs against: ZooKeeper's own settings, given to both targets in the same zoo.cfg. */
 
 import { createHash } from "node:crypto";
+import { join } from "node:path";
 
 /** The credentials that make a connection `super`, for the configurations that have a superDigest. */
 export const SUPER = "super:secret";
@@ -52,7 +53,15 @@ export const CONFIGURATIONS = {
   },
   /** Clients must have authenticated before they do anything else. */
   strict: {
-    settings: { ...common, "enforce.auth.enabled": true, "enforce.auth.schemes": "digest" },
+    settings: {
+      ...common,
+      "enforce.auth.enabled": true,
+      "enforce.auth.schemes": "sasl",
+      "authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+      // ZooKeeper accepts passwords only outside its FIPS mode.
+      "fips-mode": false,
+    },
+    properties: { "java.security.auth.login.config": join(import.meta.dirname, "jaas.conf") },
   },
   /** Settings at other values than usual. */
   unusual: {

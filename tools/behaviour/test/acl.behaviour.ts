@@ -4,6 +4,7 @@ import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";
 import { digestOf, SUPER } from "../src/configurations.ts";
 import { differs } from "../src/differences.ts";
+import { responseTo } from "../src/digest-md5.ts";
 import { testOn } from "../src/fixtures.ts";
 import {
   type Acl,
@@ -314,14 +315,16 @@ describe("where authentication is required", () => {
     );
   }
 
-  strict("A8 auth is answered, and everything is served after it", async ({ connect }) => {
+  strict("A8 sasl is answered, and everything is served after it", async ({ connect }) => {
     const client = await connect();
-    expect(await client.err(auth("digest", "bob:pw"))).toBe("OK");
+    const challenge = await client.ok(sasl(Buffer.alloc(0)));
+    expect(await client.err(sasl(responseTo(challenge, "bob", "pw")))).toBe("OK");
     expect(await client.err(getData("/"))).toBe("OK");
   });
 
-  strict("A8 the right scheme is required: ip is not enough", async ({ connect }) => {
+  strict("A8 the right scheme is required: digest and ip are not enough", async ({ connect }) => {
     const client = await connect();
+    expect(await client.err(auth("digest", "bob:pw"))).toBe("OK");
     expect(await client.err(auth("ip", ""))).toBe("OK");
     expect(await client.err(getData("/"))).toBe("SESSIONCLOSEDREQUIRESASLAUTH");
   });

@@ -3,7 +3,6 @@
 import { createHash } from "node:crypto";
 import { describe, expect } from "vitest";
 import { Connection, connectRequest } from "../src/client.ts";
-import { differs } from "../src/differences.ts";
 import { testOn } from "../src/fixtures.ts";
 import {
   anyone,
@@ -39,9 +38,9 @@ describe("settings", () => {
     expect(await c.err(multiRead([data, list]))).toBe("BADARGUMENTS");
   });
 
-  byDefault("a multiRead of 1,001 reads, without multiRead.maxOps", async ({ c, root }) => {
-    const err = await c.err(multiRead(Array.from({ length: 1001 }, () => getData(root))));
-    expect(err).toBe(differs("multiRead", { zookeeper: "BADARGUMENTS", rookery: "OK" }));
+  byDefault("a multiRead may have 1,000 reads by default", async ({ c, root }) => {
+    const errorOf = (length: number) => c.err(multiRead(Array.from({ length }, () => getData(root))));
+    expect([await errorOf(1000), await errorOf(1001)]).toEqual(["OK", "BADARGUMENTS"]);
   });
 
   test("jute.maxbuffer is the longest frame, inclusive", async ({ connect, c, root }) => {

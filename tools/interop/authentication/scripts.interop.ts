@@ -22,7 +22,7 @@ const FILES = {
   "conf/env.d/1.sh": `JVMFLAGS+=" ${A}=one ${B}=one"\n`,
   "conf/env.d/2.sh": `JVMFLAGS+=" ${A}=two"\n`,
   "conf/plain.options": `${A}=listed\n${N}=3000000\n`,
-  "conf/quoted.options": `# ${N}=2000000\n${A}="a #b"'c d' # ${A}=no\r\n"${B}=e\\\n    f\\"g"\n`,
+  "conf/quoted.options": `# ${N}=2000000\n${A}="a#b "'c d' # ${A}=no\r\n"${B}=e\\\n    f\\"g"\n`,
   "conf/nested.options": "-XX:VMOptionsFile=conf/plain.options\n",
   "other/java.env": `JVMFLAGS=${A}=other\n`,
   // zkServer.sh starts this. The JVM prints its properties instead of running the last two arguments.

@@ -119,6 +119,7 @@ const realmIn = (krb5: string) => ({
 const REQUIRED = "zookeeper.sessionRequireClientSASLAuth=true";
 const HOME = "[libdefaults]\ndefault_realm = HOME.TEST\n";
 const INVALID = "An invalid security setting";
+const SLIP = "A mistake in a protective setting";
 
 /** A row in which the keytab changes while the server runs. */
 function changing(change: (keytab: string) => void): Omit<Row, "gets"> {
@@ -298,10 +299,6 @@ const ROWS: Readonly<Record<string, Row>> = {
   "krb5.conf: no policy": {
     jaas,
     gets: { "alice a minute late": ALICE.alice, "alice ten minutes late": REFUSED, "alice with RC4": REFUSED },
-    differs: [
-      "RC4 in Kerberos",
-      { "alice a minute late": ALICE.alice, "alice ten minutes late": REFUSED, "alice with RC4": ALICE.alice },
-    ],
   },
   "krb5.conf: a small clockskew": {
     jaas,
@@ -341,6 +338,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     jaas: ANN,
     properties: ["zookeeper.sasl.serverconfig=Other"],
     gets: { anonymous: "anonymous", password: REFUSED },
+    differs: [SLIP, NO_START],
   },
   "JAAS: no section for the clients that must authenticate": {
     jaas: ANN.replace("Server", "Other"),
@@ -358,6 +356,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "settings: a required scheme": {
     lines: ["enforce.auth.enabled=true", "enforce.auth.schemes=digest"],
     gets: { anonymous: REFUSED, digest: "digest:ann" },
+    differs: ["Requiring digest or ip", NO_START],
   },
   "settings: an unknown scheme": {
     lines: ["enforce.auth.enabled=true", "enforce.auth.schemes=Digest"],
@@ -365,18 +364,32 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   "settings: faults in what is not used": {
     jaas: `${ANN}\nClient { no.such.Module required; };`,
-    lines: ["sessionRequireClientSASLAuth=", "quorum.auth.enableSasl=true", "ssl.clientAuth=maybe"],
+    lines: ["quorum.auth.enableSasl=true"],
     gets: { anonymous: "anonymous", password: "sasl:ann" },
+  },
+  "settings: an empty switch": {
+    jaas: ANN,
+    lines: ["sessionRequireClientSASLAuth="],
+    gets: { anonymous: "anonymous" },
+    differs: [SLIP, NO_START],
+  },
+  "settings: a system property's name in zoo.cfg": {
+    jaas: ANN,
+    lines: ["zookeeper.allowSaslFailedClients=true"],
+    gets: { "wrong password": REFUSED },
+    differs: ["Lines that ZooKeeper ignores", NO_START],
   },
   "settings: a misspelt value": {
     jaas: ANN,
     properties: ["zookeeper.sessionRequireClientSASLAuth=yes"],
     gets: { anonymous: "anonymous" },
+    differs: [SLIP, NO_START],
   },
   "settings: a misspelt key": {
     jaas: ANN,
     lines: ["sessionRequireClientSaslAuth=true"],
     gets: { anonymous: "anonymous" },
+    differs: [SLIP, NO_START],
   },
 
   "key store: one key": {

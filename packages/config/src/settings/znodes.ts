@@ -57,14 +57,14 @@ export const ZNODES = {
     group: "Znodes",
     protection: "none",
     to: "multiReadOperationsMax",
-    fallback: `${DEFAULT_OPTIONS.multiReadOperationsMax} (ZooKeeper: 1000)`,
+    fallback: `${DEFAULT_OPTIONS.multiReadOperationsMax}`,
     help: "A multiRead with more reads fails with BADARGUMENTS. ClickHouse's own multiRead is exempt. 0: no limit.",
   }),
   "multiRead.maxResponseBytes": setting(limit("bytes"), {
     group: "Znodes",
     protection: "none",
     to: "multiReadResponseBytesMax",
-    fallback: `${DEFAULT_OPTIONS.multiReadResponseBytesMax} (ZooKeeper: 67108864)`,
+    fallback: `${DEFAULT_OPTIONS.multiReadResponseBytesMax}`,
     help: "The same for the bytes of its data and names. Reads beyond the first 32 MiB always fail with THROTTLEDOP.",
   }),
   clickhouseExtensions: setting(trueOrFalse(), {

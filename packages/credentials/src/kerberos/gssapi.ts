@@ -18,7 +18,7 @@ import {
   USAGE,
 } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
-import type { KerberosPolicy } from "./policy.ts";
+import { type KerberosPolicy, STRONG_TYPES } from "./policy.ts";
 import { RC4 } from "./rc4.ts";
 import { hierarchicalPath, transitedRealms } from "./realms.ts";
 
@@ -119,9 +119,8 @@ export class GssapiServer implements SaslExchange {
     this.key = subkey === undefined ? session : keyOf(subkey);
     const isWeak = [sealed, session, this.key].some(({ type }) => type === RC4);
     // The JDK applies the list to the session key alone, and has no RC4 at all unless it is told to.
-    const refused = [session.type, ...(isWeak ? [RC4] : [])].find(
-      (type) => this.service.encryptionTypes?.includes(type) === false,
-    );
+    const { encryptionTypes = STRONG_TYPES } = this.service;
+    const refused = [session.type, ...(isWeak ? [RC4] : [])].find((type) => !encryptionTypes.includes(type));
     if (refused !== undefined)
       throw new SaslError(
         `the ticket of ${this.user} uses encryption type ${refused} (${nameOfType(refused)}), which permitted_enctypes or allow_weak_crypto in krb5.conf excludes`,

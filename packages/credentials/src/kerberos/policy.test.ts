@@ -38,9 +38,9 @@ function serviceWith(conf: string) {
 
 describe("a service under krb5.conf", () => {
   it.each<[string, Partial<Asked>]>([
-    ["", { key: RC4 }],
+    ["allow_weak_crypto = true", { key: RC4 }],
     ["permitted_enctypes = aes128-cts", { sessionType: 17 }],
-    ["permitted_enctypes = AES256-CTS-HMAC-SHA1-96, arcfour-hmac", { sessionType: 23 }],
+    ["permitted_enctypes = AES256-CTS-HMAC-SHA1-96, arcfour-hmac\nallow_weak_crypto = YES", { sessionType: 23 }],
     ["clockskew = 600", { sentMs: NOW - 600_000, endsMs: NOW - 600_000 }],
     ["clockskew = 10s", { sentMs: NOW + 300_000 }],
     ["", { through: "CORP.TEST" }],
@@ -54,8 +54,12 @@ describe("a service under krb5.conf", () => {
   it.each<[string, Partial<Asked>, string]>([
     ["permitted_enctypes = aes256-cts", { sessionType: 23 }, "type 23 (RC4), which permitted_enctypes"],
     ["permitted_enctypes = aes256-cts", { sessionType: 17 }, "type 17"],
-    ["permitted_enctypes = aes", { key: RC4, sessionType: 18 }, "type 23"],
-    ["permitted_enctypes = DEFAULT -rc4", { sessionType: 23 }, "type 23"],
+    ["", { key: RC4 }, "type 23"],
+    ["", { sessionType: 23 }, "type 23"],
+    ["permitted_enctypes = aes rc4", { sessionType: 23 }, "type 23"],
+    ["allow_weak_crypto = flase", { sessionType: 23 }, "type 23"],
+    ["permitted_enctypes = aes\nallow_weak_crypto = true", { key: RC4, sessionType: 18 }, "type 23"],
+    ["permitted_enctypes = DEFAULT -rc4\nallow_weak_crypto = true", { sessionType: 23 }, "type 23"],
     ["allow_weak_crypto = false", { sessionType: 23 }, "type 23"],
     ["permitted_enctypes = des3-cbc-sha1", {}, "permits no supported encryption type"],
     ["clockskew = 10", { sentMs: NOW + 11_000 }, "more than 10 s"],
@@ -153,7 +157,8 @@ describe("a ticket client under krb5.conf", () => {
   });
 
   it.each([
-    ["", TYPES],
+    ["", [18, 17, 20, 19]],
+    ["allow_weak_crypto = true", TYPES],
     ["permitted_enctypes = aes128-cts aes256-cts", [18, 17]],
     ["default_tgs_enctypes = rc4-hmac aes128-cts\nallow_weak_crypto = no", [17]],
     ["default_tgs_enctypes = des3-cbc-sha1 rc4-hmac\npermitted_enctypes = aes256-cts", [18]],

@@ -8,13 +8,13 @@
 import { SaslError } from "../logins/exchange.ts";
 import { TYPES } from "./kerberos-crypto.ts";
 import { realmOf } from "./kerberos-values.ts";
-import { isOff, type Krb5Conf } from "./krb5-conf.ts";
+import type { Krb5Conf } from "./krb5-conf.ts";
 import { RC4 } from "./rc4.ts";
 import { configuredPath } from "./realms.ts";
 
 /** What a service demands of a ticket, beyond its key. */
 export interface KerberosPolicy {
-  /** The numbers of the encryption types that session keys may have. The default is AES and RC4. permitted_enctypes */
+  /** The numbers of the encryption types that session keys may have. The default is AES. permitted_enctypes */
   readonly encryptionTypes?: readonly number[];
   /** How far a client's clock may be off. The default is five minutes. clockskew */
   readonly clockSkewMs?: number;
@@ -24,6 +24,9 @@ export interface KerberosPolicy {
    */
   readonly capaths?: Readonly<Record<string, readonly string[]>>;
 }
+
+/** RC4 needs `allow_weak_crypto = true`, as in the JDK. */
+export const STRONG_TYPES = TYPES.filter((type) => type !== RC4);
 
 /** The JDK's names, and MIT's names of families. */
 const NAMES: readonly (readonly [RegExp, readonly number[]])[] = [
@@ -47,7 +50,7 @@ export function policyOf(conf: Krb5Conf, service: string): KerberosPolicy {
     return path === undefined ? [] : [[from, path] as const];
   });
   return {
-    ...(encryptionTypes.length < TYPES.length && { encryptionTypes }),
+    ...(`${encryptionTypes}` !== `${STRONG_TYPES}` && { encryptionTypes }),
     ...(seconds !== undefined && { clockSkewMs: Number(seconds) * 1000 }),
     ...(paths.length > 0 && { capaths: Object.fromEntries(paths) }),
   };
@@ -67,8 +70,8 @@ export function requestedTypes(
 }
 
 function permittedTypes(conf: Krb5Conf): readonly number[] {
-  const refusesRc4 = isOff(conf, "allow_weak_crypto") === true;
-  const types = typesIn(conf, "permitted_enctypes").filter((type) => type !== RC4 || !refusesRc4);
+  const allowsRc4 = /^(true|yes)$/i.test(conf.get("libdefaults allow_weak_crypto")?.[0] ?? "");
+  const types = typesIn(conf, "permitted_enctypes").filter((type) => type !== RC4 || allowsRc4);
   if (types.length > 0) return types;
   throw new SaslError("permitted_enctypes in krb5.conf permits no supported encryption type: add aes256-cts");
 }

@@ -44,6 +44,7 @@ function newService(type = 18) {
     replays: new ReplayCache(),
     nowMs: () => NOW,
     mutual: true,
+    encryptionTypes: TYPES,
     onWeak,
   });
   return {

@@ -443,7 +443,7 @@ describe("what one client may cost the others", () => {
     send(client, ask.create(1, "/big"), ask.set(2, "/big", Buffer.alloc(1_000_000)));
     await runtime.settle();
     const read = { type: OpCode.getData, request: { path: "/big", watch: false } };
-    const many = request(3, OpCode.multiRead, { operations: Array(2000).fill(read) });
+    const many = request(3, OpCode.multiRead, { operations: Array(1000).fill(read) });
     const sentBefore = member.base.stats.metrics.response_bytes;
     client.take();
     send(client, many);

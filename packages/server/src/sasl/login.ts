@@ -78,6 +78,11 @@ function serviceOf(
   logger: Logger,
 ): GssapiService {
   const keytab = openKeytab(path, principal);
+  if (keytab.newest().every(({ type }) => type === RC4) && policy.encryptionTypes?.includes(RC4) !== true) {
+    throw new SaslSetupError(
+      `the keytab ${path} has only an RC4 key: give ${principal} AES keys, or permit RC4 with allow_weak_crypto = true in krb5.conf`,
+    );
+  }
   const onWeak = watchForRc4(keytab, logger);
   return {
     ...policy,

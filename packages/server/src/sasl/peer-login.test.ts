@@ -3,9 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { clientWith, keytabOf, newKey } from "../../test/kerberos.ts";
 import { cleanups, freePorts, member, station } from "../../test/stations.ts";
+import { SILENT } from "../logger.ts";
+import { SaslLogin } from "./login.ts";
 import { frameOf, KIND } from "./login-wire.ts";
 import { PeerLogin, type PeerSaslOptions } from "./peer-login.ts";
 
@@ -26,6 +29,15 @@ async function two(...options: readonly (PeerSaslOptions | undefined)[]) {
   if (caller === undefined || called === undefined) throw new Error("two are needed");
   return { caller, called, port: members[1]?.peerPort ?? 0 };
 }
+
+it("a keytab with only an RC4 key stops the start, unless RC4 is permitted", () => {
+  const principal = "zookeeper/h@R.TEST";
+  const keytab = join(testDirectory(), "keytab");
+  writeFileSync(keytab, keytabOf([{ principal, version: 1, key: newKey(23) }]));
+  const login = (policy: object) => () => new SaslLogin({ kerberos: { principal, keytab, ...policy } }, SILENT);
+  expect(login({})).toThrow("allow_weak_crypto = true");
+  expect(login({ encryptionTypes: [23] })).not.toThrow();
+});
 
 describe("members that authenticate", () => {
   it("members authenticate on every connection between them", async () => {

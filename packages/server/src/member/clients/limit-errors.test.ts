@@ -13,7 +13,9 @@ const codes = (client: HandTransport) => client.take().map((waitList) => Number(
 
 async function start(options: Partial<ServerOptions>) {
   const warnings: object[] = [];
-  const made = await rig(options, undefined, { logger: { ...SILENT, warn: (fields) => warnings.push(fields) } });
+  const made = await rig({ multiReadOperationsMax: 0, ...options }, undefined, {
+    logger: { ...SILENT, warn: (fields) => warnings.push(fields) },
+  });
   const client = await made.connect();
   client.take();
   const send = async (...frames: Buffer[]) => {
