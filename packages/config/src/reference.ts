@@ -106,6 +106,7 @@ variables. \`@FILE\` and \`-XX:VMOptionsFile=FILE\` are expanded as in Java.
 ## Signals and logs
 
 SIGTERM and SIGINT stop the server, and a second one ends it at once. SIGHUP is ignored, unless standard output is a terminal.
+SIGUSR1 and SIGUSR2 are ignored, and SIGQUIT logs a diagnostic report.
 
 Log lines are JSON on standard error, from level \`warn\` up. Standard output gets one line when the server is ready.
 The server also reports readiness to systemd (\`Type=notify\`, \`NotifyAccess=all\`).
