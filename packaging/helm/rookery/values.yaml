@@ -45,8 +45,8 @@ backup:
   resources:
     requests: { cpu: 10m, memory: 128Mi }
 
-# Restores a backup into an ensemble whose volumes are all empty. Disable it again afterwards, and empty from, toTime and
-# ensemble: the chart refuses them while it is disabled, since --reuse-values would apply them to the next restore.
+# Restores a backup, once, into an ensemble whose volumes are all empty. The next upgrade must disable it, and empty from,
+# toTime and ensemble, since --reuse-values would apply them to the next restore.
 restore:
   enabled: false
   # Default: the backup target. Another bucket, or a path below /backups, clones another ensemble.

@@ -12,16 +12,17 @@ on() { k exec --quiet "$1" -c rookery -- timeout 120 bash -c "$2"; }
 says() { on "$1" "$2" 2>&1 | grep -E "$3" >/dev/null; }
 logs() { k logs "$1" -c "$2" | grep -E "$3" >/dev/null; }
 zk='zkCli.sh -q -waitforconnection'
+unresolved() { ! on rookery-1 "getent hosts $1" >/dev/null; }
 right() { echo "right: $name: $1 ($SECONDS s)"; }
 now() { on rookery-1 'date +%s'; }
 # backed_up_since <seconds since 1970>: by the metric that the alert reads.
 backed_up_since() { [ "$(on rookery-1 'curl -s localhost:7000/metrics' | sed -n 's/^last_backup_timestamp_seconds //p')" -gt "$1" ]; }
 
 helm() { command ${HELM:-helm} --namespace "$namespace" "$@" 2> >(sed "/symbolic link/d" >&2); }
-# typed [more values for the restore]: the manual's commands, in this run's cluster and namespace.
+# typed [more values for the restore] [number of lines]: the manual's commands, in this run's cluster and namespace.
 typed() {
   local block
-  block=$(awk '/^```/ { on = 0 } on; /^```sh kubernetes/ { on = 1 }' "$repo/apps/docs/pages/backup.md" | sed 's/^kubectl /k /')
+  block=$(awk '/^```/ { on = 0 } on; /^```sh kubernetes/ { on = 1 }' "$repo/apps/docs/pages/backup.md" | sed -n "s/^kubectl /k /; 1,${2:-\$}p")
   [ -n "$block" ]
   (cd "$repo" && eval "${block/restore.enabled=true/restore.enabled=true${1:+,$1}}") >"$work/typed.out"
 }
@@ -47,6 +48,16 @@ volume() {
 { apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: backups }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }
 END
   install --set backup.claimName=backups
+  # Without the last upgrade.
+  typed "" 4
+  k wait --for condition=Complete --timeout 5m job --all >/dev/null
+  helm upgrade rookery "$repo/packaging/helm/rookery" --reuse-values >"$work/refused.out" 2>&1 && return 1
+  eventually grep -q 'restore that has ended' "$work/refused.out"
+  eventually unresolved rookery-restore
+  k delete pvc --selector app.kubernetes.io/name=rookery --wait=false >/dev/null
+  replace_pods rookery-{1,2,3}
+  eventually logs rookery-1 await-restore 'job does not run'
+  right "a restore that has ended is repeated neither by an upgrade nor after the loss of the volumes"
   typed
   for pod in rookery-{1,2,3}; do eventually says "$pod" "$zk get /a" '^second$'; done
   eventually says rookery-3 "$zk create /b new" 'Created|exists'

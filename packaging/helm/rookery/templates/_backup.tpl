@@ -60,14 +60,58 @@ volumeMounts:
 {{- end }}
 {{- end }}
 
-{{- define "rookery.restoreContainer" -}}
+{{/* The first arguments of both scripts of a restore. */}}
+{{- define "rookery.founderArgs" -}}
+- {{ printf "%s-%%d.%s" (include "rookery.name" .) (include "rookery.domain" .) | quote }}
+- {{ int .Values.founders | quote }}
+{{- end }}
+
+{{/* It ends with the arguments, so that more of them can follow. */}}
+{{- define "rookery.awaitRestore" -}}
+- name: await-restore
+  image: {{ include "rookery.image" . }}
+  imagePullPolicy: {{ .Values.image.pullPolicy }}
+  resources: {{ toJson .Values.backup.resources }}
+  securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+  command: [tini, --, bash, -c, {{ .Files.Get "files/await-restore.sh" | toJson }}, await-restore]
+  args:
+    {{- include "rookery.founderArgs" . | nindent 4 }}
+{{- end }}
+
+{{/* With the labels of the bootstrap job, the network policy admits it to the admin port. */}}
+{{- define "rookery.restoreSelector" -}}
+{{- include "rookery.bootstrapSelector" . | fromJson | merge (dict "app.kubernetes.io/component" "restore") | toJson -}}
+{{- end }}
+
+{{- define "rookery.restorePod" -}}
+metadata:
+  labels: {{ include "rookery.restoreSelector" . }}
+  annotations: {{ include "rookery.texts" .Values.podAnnotations }}
+spec:
+  {{- include "rookery.jobSpec" . | nindent 2 }}
+  containers:
+    {{- include "rookery.awaitRestore" . | nindent 4 }}
+{{- end }}
+
+{{/* A job runs once and cannot be changed, so each revision and each content gets its own. */}}
+{{- define "rookery.restoreJobName" -}}
+{{ include "rookery.name" . | trunc 44 | trimSuffix "-" }}-restore-{{ print .Release.Revision (include "rookery.restorePod" .) | sha256sum | trunc 8 }}
+{{- end }}
+
+{{- define "rookery.restoreContainers" -}}
 {{- $restore := .Values.restore }}
+{{- $target := include "rookery.backupTarget" . }}
+{{ include "rookery.awaitRestore" . }}
+    - {{ printf "%s-restore.%s.svc.%s" (include "rookery.name" .) .Release.Namespace .Values.clusterDomain | quote }}
+  volumeMounts: [{ name: data, mountPath: /data, readOnly: true }]
 - name: restore
   command: [tini, --, bash, -c, {{ .Files.Get "files/restore.sh" | toJson }}, restore]
   args:
-    - {{ printf "%s-%%d.%s" (include "rookery.name" .) (include "rookery.domain" .) | quote }}
-    - {{ int .Values.founders | quote }}
-    - {{ $restore.from | default (include "rookery.backupTarget" .) | required "restore.enabled needs restore.from, backup.bucket or backup.claimName" | quote }}
+    {{- include "rookery.founderArgs" . | nindent 4 }}
+    - {{ $restore.from | default $target | required "restore.enabled needs restore.from, backup.bucket or backup.claimName" | quote }}
+    {{- if and $restore.from (ne (trimSuffix "/" $restore.from) (trimSuffix "/" $target)) }}
+    - --clone
+    {{- end }}
     {{- with $restore.toTime }}
     - {{ printf "--to-time=%s" . | quote }}
     {{- end }}

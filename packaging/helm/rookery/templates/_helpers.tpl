@@ -49,6 +49,18 @@ from its section was set to null, and stays removed.
 {{- dict "app.kubernetes.io/name" "rookery-bootstrap" "app.kubernetes.io/instance" .Release.Name | toJson -}}
 {{- end }}
 
+{{/* What the pods of the jobs have in common. */}}
+{{- define "rookery.jobSpec" -}}
+restartPolicy: OnFailure
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext: {{ toJson .Values.podSecurityContext }}
+imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+nodeSelector: {{ include "rookery.texts" .Values.nodeSelector }}
+tolerations: {{ include "rookery.withTextValues" .Values.tolerations }}
+priorityClassName: {{ quote .Values.priorityClassName }}
+{{- end }}
+
 {{/* The rest of an object's metadata. It ends with the labels, so that more of them can follow. */}}
 {{- define "rookery.metadata" }}
   namespace: {{ .Release.Namespace | quote }}

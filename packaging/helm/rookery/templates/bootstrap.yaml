@@ -8,14 +8,7 @@ metadata:
   labels: {{ include "rookery.bootstrapSelector" . }}
   annotations: {{ include "rookery.texts" .Values.podAnnotations }}
 spec:
-  restartPolicy: OnFailure
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  securityContext: {{ toJson .Values.podSecurityContext }}
-  imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-  nodeSelector: {{ include "rookery.texts" .Values.nodeSelector }}
-  tolerations: {{ include "rookery.withTextValues" .Values.tolerations }}
-  priorityClassName: {{ quote .Values.priorityClassName }}
+  {{- include "rookery.jobSpec" . | nindent 2 }}
   containers:
     - name: bootstrap
       image: {{ include "rookery.image" . }}

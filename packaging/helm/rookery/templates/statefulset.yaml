@@ -25,7 +25,11 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ quote $name }}
-  annotations: { rookery/founders: {{ quote $founders }} }
+  annotations:
+    rookery/founders: {{ quote $founders }}
+    {{- if .Values.restore.enabled }}
+    rookery/restore-job: {{ include "rookery.restoreJobName" . }}
+    {{- end }}
   {{- include "rookery.metadata" . }}
 spec:
   serviceName: {{ $name }}-peers
@@ -61,7 +65,7 @@ spec:
       {{- end }}
       {{- if .Values.restore.enabled }}
       initContainers:
-        {{- include "rookery.restoreContainer" . | trim | nindent 8 }}
+        {{- include "rookery.restoreContainers" . | trim | nindent 8 }}
       {{- end }}
       containers:
         - name: rookery

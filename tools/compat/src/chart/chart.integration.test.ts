@@ -1,7 +1,7 @@
 /** What Helm renders from values whose type YAML has changed, and from those for backups. */
 import { cpSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf } from "@rookery/testkit/process";
+import { outputOf, run } from "@rookery/testkit/process";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { REPOSITORY } from "../releases.ts";
@@ -110,10 +110,53 @@ describe("the chart", { timeout: 700_000 }, () => {
     },
   );
 
-  it.each(["backup.sh", "restore.sh"])("asks the servers without the bucket's proxy in %s", (name) => {
-    const calls = readFileSync(join(CHART, "files", name), "utf8").match(/curl .*/g);
-    expect(calls).toEqual([expect.stringContaining("--noproxy '*'")]);
+  it.each([
+    { from: '""', isClone: false },
+    { from: "s3://b/zk", isClone: false },
+    { from: "s3://b/production/", isClone: true },
+  ])("restores from $from as a clone: $isClone", async ({ from, isClone }) => {
+    const text = await rendered(`{ backup: { bucket: s3://b/zk/ }, restore: { enabled: true, from: ${from} } }`);
+    expect(text.includes("- --clone\n")).toBe(isClone);
   });
+
+  it("makes each server wait for the restore's job before it restores", async () => {
+    const text = await rendered("{ backup: { claimName: b }, restore: { enabled: true } }");
+    expect(text).toMatch(
+      /initContainers:\s+- name: await-restore\n.*"zk-rookery-restore\.default\.svc.*- name: restore\n/s,
+    );
+    expect(text).toMatch(/kind: Service\nmetadata:\n {2}name: zk-rookery-restore\n/);
+    expect(text).toMatch(/kind: Job\nmetadata:\n {2}name: zk-rookery-restore-/);
+  });
+
+  it.skipIf(process.platform === "win32").each([
+    { when: "the job runs", curl: false, getent: true, said: /^goes on/ },
+    { when: "the ensemble serves", curl: true, getent: false, said: /^goes on/ },
+    { when: "neither holds", curl: false, getent: false, said: /job does not run.*\nwaits\n$/ },
+  ])(
+    "a server with an empty volume passes await-restore.sh only for a reason: $when",
+    async ({ curl, getent, said }) => {
+      const script = readFileSync(join(CHART, "files/await-restore.sh"), "utf8").replaceAll("/data", testDirectory());
+      const commands = `curl() { ${curl}; }; getent() { ${getent}; }; sleep() { echo waits; exit 1; }`;
+      const { stdout } = await run([
+        "bash",
+        "-c",
+        `${commands}\n(${script}\n) && echo goes on`,
+        "await",
+        "zk-%d",
+        "3",
+        "job",
+      ]);
+      expect(stdout).toMatch(said);
+    },
+  );
+
+  it.each(["backup.sh", "restore.sh", "await-restore.sh"])(
+    "asks the servers without the bucket's proxy in %s",
+    (name) => {
+      const calls = readFileSync(join(CHART, "files", name), "utf8").match(/curl .*/g);
+      expect(calls).toEqual([expect.stringContaining("--noproxy '*'")]);
+    },
+  );
 
   it("refuses a number that has lost digits", async () => {
     await expect(rendered("image: { tag: 1234e56 }")).rejects.toThrow(/image\.tag.*quotes/);
