@@ -5,7 +5,7 @@ import type { Setting } from "@rookery/config/internal";
 import { flagOf, NUMBERED, NUMBERED_KEYS, reference, SETTING_KEYS, SETTINGS } from "@rookery/config/internal";
 import { removalOf } from "@rookery/config/internal/text";
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from "commander";
-import { addBackupCommands } from "./backup/commands.ts";
+import { addBackupCommands, recordRefusedBackup } from "./backup/commands.ts";
 import { groupedHelp } from "./command-groups.ts";
 import { addBootstrap } from "./commands/bootstrap.ts";
 import { CERTS_DAYS_MAX, certs } from "./commands/certs.ts";
@@ -26,12 +26,16 @@ import { VERSION } from "./version.ts";
  * Runs any command but `shell`. `words` are the arguments after the program and the script. Resolves to the exit code.
  */
 export async function run(words: readonly string[]): Promise<number> {
+  const refuse = async () => {
+    if (words[0] === "backup") await recordRefusedBackup(words.slice(1));
+    return INVALID_INVOCATION;
+  };
   // Commander would call such a flag unknown, and print its value.
   for (const flag of words.filter((word) => word.startsWith("--")).map((word) => word.replace(/=.*/s, ""))) {
     const removal = removalOf(flag);
     if (removal === undefined) continue;
     printError(`${flag} ${removal}.`);
-    return INVALID_INVOCATION;
+    return refuse();
   }
   let code = 0;
   const program = makeProgram((result) => {
@@ -42,7 +46,7 @@ export async function run(words: readonly string[]): Promise<number> {
     return code;
   } catch (error) {
     // commander also throws for --help and --version, with the exit code 0.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : INVALID_INVOCATION;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : refuse();
     throw error;
   }
 }

@@ -8,7 +8,8 @@ import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { run as runProgram } from "../program.ts";
 import { backup } from "./backup.ts";
 import { BackupService, type Control, openControl } from "./control.ts";
 import { restore, verify } from "./restore.ts";
@@ -72,15 +73,25 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     expect((await readdir(target)).filter((name) => name.includes(other))).toEqual(foreign);
   });
 
-  it("a count that can never prune is refused, and the failure of a first backup is recorded for the alert", async () => {
+  it("a count that can never prune is refused", async () => {
+    await expect(run({ incremental: true, keep: 2 })).rejects.toThrow(/never prunes.*--keep 14d/);
+  });
+
+  it.each([
+    ["--incremental", "--keep=2"],
+    ["--keep", "2w"],
+    ["--keep=14d", "--no-such-flag"],
+  ])("the failure of a first backup is recorded for the alert: %s %s", async (...flags) => {
+    const printing = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    onTestFinished(() => printing.mockRestore());
     const recordedMs = async () => (await stat(join(directory, "last-backup"))).mtimeMs;
-    const refused = () => expect(run({ incremental: true, keep: 2 })).rejects.toThrow(/never prunes.*--keep 14d/);
-    await refused();
+    const failing = () => runProgram(["backup", target, ...flags, "--data-dir", directory]);
+    expect(await failing()).toBeGreaterThan(0);
     expect(await recordedMs()).toBe(1000);
     await run();
     const succeededMs = await recordedMs();
     expect(succeededMs).toBeGreaterThan(1000);
-    await refused();
+    await failing();
     expect(await recordedMs()).toBe(succeededMs);
   });
 

@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { BackupDirectory, backUp, type Run, type Verified } from "@rookery/backup";
 import { Check, checked, compressed, zxidText } from "@rookery/backup/internal";
 import { isServed } from "./control.ts";
-import { recordBackup, recordFailure } from "./last-backup.ts";
+import { recordAttempt, recordBackup } from "./last-backup.ts";
 import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";
 import { writeNewFile } from "./new-file.ts";
 import { othersNote } from "./other-ensembles.ts";
@@ -40,30 +40,38 @@ export interface Outcome {
   readonly problem: string | undefined;
   /** What the user should know, although nothing has failed. */
   readonly note?: string | undefined;
+}
+
+interface Written extends Outcome {
   /** When the newest gap in a backup directory ends; 0 if an incremental backup has found none. */
   readonly gapMs?: number | undefined;
+  /** Describes that gap, if it ends with this backup. */
+  readonly newGap?: string | undefined;
 }
 
 export async function backup(request: BackupRequest): Promise<Outcome> {
   const { directory, target, signal } = request;
   const act = (watched: Watched) => write(request, watched);
-  let outcome: Outcome | undefined;
-  try {
-    // The reader of standard output sets the pace, and may pause for as long as it likes.
-    outcome = await (target === "-"
-      ? act({ signal, onProgress() {} })
-      : unlessStalled(`The backup to ${target}`, signal, act));
-    return outcome;
-  } finally {
-    // The directory of a stopped server stays as it is.
-    if (await isServed(directory).catch(() => false)) {
-      if (outcome !== undefined && outcome.problem === undefined) await recordBackup(directory, outcome.gapMs);
-      else if (target !== "-" && !signal.aborted) await recordFailure(directory);
-    }
-  }
+  // The reader of standard output sets the pace, and may pause for as long as it likes.
+  const outcome: Written = await (target === "-"
+    ? act({ signal, onProgress() {} })
+    : unlessStalled(`The backup to ${target}`, signal, act));
+  // The directory of a stopped server stays as it is. A backup after a gap has the newest data, so it counts.
+  if (outcome.problem === undefined && (await isServed(directory).catch(() => false)))
+    await recordBackup(directory, outcome.gapMs);
+  const problems = [outcome.problem, outcome.newGap].filter((text) => text !== undefined);
+  return { ...outcome, problem: problems.join("\n") || undefined };
 }
 
-async function write(request: BackupRequest, { signal, onProgress }: Watched): Promise<Outcome> {
+/**
+ * Makes the alert on the age of backups fire until one has succeeded. Call it before anything can fail, since a command
+ * that is killed records nothing.
+ */
+export async function expectBackups(directory: string): Promise<void> {
+  if (await isServed(directory).catch(() => false)) await recordAttempt(directory);
+}
+
+async function write(request: BackupRequest, { signal, onProgress }: Watched): Promise<Written> {
   const { directory, target, fullEveryMs, compress, keep, keepMs, encryptTo = [] } = request;
   const incremental = request.incremental || keepMs !== undefined;
   checkTarget(target);
@@ -107,12 +115,13 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
     );
     const others = (keep ?? keepMs) === undefined ? undefined : othersNote(run.others ?? [], target);
     const source = opened.at(-1);
-    const note = [source?.note, gapWarning(run), others].filter((line) => line !== undefined).join("\n") || undefined;
+    const note = [source?.note, others].filter((line) => line !== undefined).join("\n") || undefined;
     const { line, problem } = outcomeOf(run, target, progress, source?.online === true);
     return {
       line,
       problem: source?.problem ?? problem,
       note,
+      newGap: gapText(run),
       gapMs: run.gap?.untilMs ?? (incremental ? 0 : undefined),
     };
   } finally {
@@ -121,10 +130,10 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
 }
 
 /** Only the run whose full backup ends a gap reports it. */
-function gapWarning({ gap, backup }: Run): string | undefined {
+function gapText({ gap, backup }: Run): string | undefined {
   if (gap === undefined || gap.untilMs !== backup.sinceMs) return undefined;
   return (
-    `Warning: the backups have a gap. No point in time between ${new Date(gap.sinceMs).toISOString()} and ${new Date(gap.untilMs).toISOString()} can be restored, ` +
+    `The backup was written, but the backups have a gap. No point in time between ${new Date(gap.sinceMs).toISOString()} and ${new Date(gap.untilMs).toISOString()} can be restored, ` +
     "because this server's log does not have those writes. Another server's next incremental backup may close the gap. " +
     "To avoid gaps, back up more often, or raise logBytesMax and give the log its disk space."
   );

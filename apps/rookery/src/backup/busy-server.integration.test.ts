@@ -34,7 +34,7 @@ it("a server that outruns its log reports the gap, and keeps its older backups",
 
   const beganSeconds = Math.floor(Date.now() / 1000);
   await rewrite(port, 300);
-  expect(backUp()).toMatchObject({ code: 0, problem: expect.stringContaining("Warning: the backups have a gap") });
+  expect(backUp()).toMatchObject({ code: 1, problem: expect.stringContaining("the backups have a gap") });
   expect(readdirSync(join(at.directory, "backups"))).toHaveLength(3);
   await until("the metric", [], async () => (await metric("last_backup_gap_timestamp_seconds")) >= beganSeconds);
   expect(backUp()).toMatchObject({ code: 0, problem: "" });

@@ -1,5 +1,6 @@
 /** The command line of the commands for stored data. The code that does the work is loaded when a command is called. */
 import { resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { printError, REASONS } from "../errors.ts";
@@ -12,6 +13,18 @@ export function addBackupCommands(program: Command, done: (code: number) => void
   addCopyCommands(program, done);
   addRecover(program, done);
   addInspectionCommands(program, done);
+}
+
+/** For a `rookery backup` whose arguments were refused. Its alert must fire as for any other backup that cannot run. */
+export async function recordRefusedBackup(words: readonly string[]): Promise<void> {
+  const options = { "data-dir": { type: "string", short: "d" }, config: { type: "string", short: "c" } } as const;
+  const { values } = parseArgs({ args: [...words], options, strict: false });
+  const [dataDir, config] = [values["data-dir"], values.config];
+  const server = await settingsToRead({
+    ...(typeof dataDir === "string" && { dataDir }),
+    ...(typeof config === "string" && { config }),
+  });
+  if (server !== undefined) await (await import("./backup.ts")).expectBackups(server.directory);
 }
 
 function addRecover(program: Command, done: (code: number) => void): void {
@@ -61,9 +74,10 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     )
     .addHelpText("after", BACKUP_NOTES)
     .action(async (target: string, options: BackupOptions) => {
-      const { backup } = await import("./backup.ts");
+      const { backup, expectBackups } = await import("./backup.ts");
       const server = await settingsToRead(options);
       if (server === undefined) return done(INVALID_INVOCATION);
+      await expectBackups(server.directory);
       await run(done, async (signal) => {
         const { incremental = false, compress = false, encryptTo = [], fullEvery: fullEveryMs } = options;
         const how = { incremental, compress, keep: undefined, ...options.keep, encryptTo, fullEveryMs };
@@ -371,8 +385,8 @@ const BACKUP_NOTES = `
 The server keeps serving during the backup. The backup is the state at one point in time, with every write
 acknowledged before. The file is verified before it gets its final name.
 
-If the server's log no longer reaches the previous backup, --incremental takes a full backup and warns of the
-gap. Such a backup counts neither for --keep nor for --full-every.
+If the server's log no longer reaches the previous backup, --incremental takes a full backup, and exits with 1
+for the gap. Such a backup counts neither for --keep nor for --full-every.
 
 Examples:
   rookery backup /backups/                       a full backup, named by its time
@@ -393,8 +407,8 @@ In an ensemble, restore one server and start it. Then start the others with noth
 directories, and with no log in dataLogDir: they replicate the data from the first.
 
 Without --replace or --clone, the backup's ensemble is replaced only if the restored one serves at the address
-of one of its voters. With --replace, or with server.N lines and no --clone, the command first asks the other
-servers, and refuses if one has newer writes, or is running and cannot be asked.
+of one of its voters. Without --clone, the command first asks the servers of the backup and of the server.N
+lines, and refuses if one has newer writes, still serves, or is running and cannot be asked.
 
 Examples:
   rookery restore /backups/ --replace --data-dir /var/lib/rookery
@@ -431,8 +445,8 @@ const EXPORT_NOTES = `
 Clients keep their sessions. To roll back to ZooKeeper's data from before the migration, export its old
 directory: ZooKeeper rejects clients that have used Rookery if it starts directly from that directory.
 
-A running server needs a leader. The export of a stopped one has its whole log, and fails if a running server
-of its ensemble has newer writes.
+A running server needs a leader. The export of a stopped one has its whole log, and fails unless every other
+voter of its ensemble answers that it has no newer writes.
 
 Examples:
   rookery export /var/lib/zookeeper-new --data-dir /var/lib/rookery

@@ -17,10 +17,15 @@ import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { type Host, runTakeover } from "@rookery/takeover";
+import { giveBackHere, importBase, readRecord } from "@rookery/takeover/internal";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
+import { pino } from "pino";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { configurationOf, type ReadSettings } from "../read-settings.ts";
+import { hostOf } from "../takeover/host.ts";
 import { backup } from "./backup.ts";
 import { BackupService, type Control, openControl } from "./control.ts";
 import { exportData } from "./export.ts";
@@ -28,12 +33,13 @@ import { importData } from "./import.ts";
 import { partAt } from "./location.ts";
 import type { Accepted } from "./losses.ts";
 import { recover } from "./recover.ts";
-import { restore } from "./restore.ts";
+import { type RestoreRequest, restore } from "./restore.ts";
 import { takeSnapshot } from "./snapshots.ts";
 import { withContents } from "./stored.ts";
 
 const signal = new AbortController().signal;
 const WRITES = 20;
+const ALONE: Accepted = { withoutNewerWrites: true };
 
 /** Resolves to the paths in the copy. `work` is an empty directory, in which `copy` must not outlive a failure. */
 type Copy = (source: string, work: string, accepted?: Accepted) => Promise<readonly string[]>;
@@ -53,10 +59,10 @@ async function backUp(directory: string, target: string, incremental = false): P
   if (problem !== undefined) throw new Error(problem);
 }
 
-async function restored(from: string, work: string, replaces = false, accepted: Accepted = {}): Promise<string[]> {
+async function restored(from: string, work: string, changes: Partial<RestoreRequest> = {}): Promise<string[]> {
   const directory = join(work, "copy");
-  const rest = { until: {}, clusterId: undefined, sid: undefined, storageEngine: undefined, signal, accepted };
-  await restore({ directory, from: [from], intent: { isClone: !replaces, replaces }, ...rest });
+  const rest = { until: {}, clusterId: undefined, sid: undefined, storageEngine: undefined, signal };
+  await restore({ directory, from: [from], intent: { isClone: true }, ...rest, ...changes });
   return withContents(directory, pathsOf);
 }
 
@@ -72,6 +78,40 @@ const exported: Copy = async (directory, work, accepted = {}) => {
   return withContents(target, pathsOf);
 };
 
+/** The settings and disks of a host on which no ZooKeeper runs, as `rookery serve` and `rookery takeover` have them. */
+async function hostWith(work: string, lines: readonly string[]): Promise<Host> {
+  const configPath = join(work, "zoo.cfg");
+  await writeFile(configPath, ["clientPort=2181", "preAllocSize=64", "extendedTypesEnabled=true", ...lines].join("\n"));
+  const request = { flags: {}, numberedFlags: {}, configPath };
+  const configuration = (await configurationOf(request)) as ReadSettings;
+  const host = await hostOf(request, configuration, pino({ level: "silent" }), new Promise(() => {}));
+  return {
+    ...host,
+    old: { ...host.old, find: async () => undefined, isRunning: async () => false, stop: async () => {} },
+    say() {},
+    tryStart: async () => {},
+    // The takeover ends when it has the vote.
+    startMember: async () => 0,
+    async importBase(wanted) {
+      await using engine = await host.openEngine();
+      return await importBase(engine, host.settings, wanted);
+    },
+  };
+}
+
+/** Takes over a stopped standalone ZooKeeper. After a failure, only ZooKeeper can start from its directory. */
+async function takeOver(dataDir: string, dataLogDir: string | undefined, work: string): Promise<Host> {
+  const host = await hostWith(work, [`dataDir=${dataDir}`, ...(dataLogDir ? [`dataLogDir=${dataLogDir}`] : [])]);
+  try {
+    await runTakeover(host, signal);
+    return host;
+  } catch (error) {
+    expect(await readRecord(dataDir)).toMatchObject({ stage: "following" });
+    expect((await readRecord(dataDir))?.base).toBeUndefined();
+    throw error;
+  }
+}
+
 async function expectOutcome(copying: Promise<readonly string[]>, work: string, outcome: readonly string[] | RegExp) {
   if (!(outcome instanceof RegExp)) return expect(await copying).toEqual(expect.arrayContaining([...outcome]));
   await expect(copying).rejects.toThrow(outcome);
@@ -85,6 +125,9 @@ async function expectOutcome(copying: Promise<readonly string[]>, work: string, 
 // kills mutation: snapshot-needs-leader
 // kills mutation: loss-needs-flag
 // kills mutation: newer-survivor-counts
+// kills mutation: export-hears-all-voters
+// kills mutation: restore-asks-first
+// kills mutation: restore-finds-predecessor
 describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
   const ALL = Array.from({ length: WRITES }, (_, at) => `/${at}`);
   interface Server {
@@ -106,6 +149,7 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       return { sid: id, host: "127.0.0.1", peerPort, electionPort, role: "participant", weight: 1, group: 0 } as const;
     });
     await mkdir(directory, { recursive: true });
+    await writeFile(join(directory, "myid"), `${sid}\n`);
     const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid, segmentBytes: 65_536 });
     const running = await startServer(engine, { clientPort: 0, ensemble: { ...ENSEMBLE_DEFAULTS, sid, members } });
     // A server that is alone has no leader to wait for.
@@ -122,6 +166,21 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
     }
   }
 
+  /** For the commands that change their source. A server that runs keeps its directory, and they must refuse it. */
+  async function ownCopyOf(source: string, work: string): Promise<string> {
+    if ([...servers.values()].some(({ directory }) => directory === source)) return source;
+    await copyFiles(source, join(work, "source"));
+    return join(work, "source");
+  }
+
+  /** Runs `takeover return --here`, and imports the files that ZooKeeper would start from. */
+  async function rolledBack(dataDir: string, work: string): Promise<string[]> {
+    const lines = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:${ports.ports[2 * id - 2]}:${ports.ports[2 * id - 1]}`);
+    await giveBackHere(await hostWith(work, [`dataDir=${dataDir}`, ...lines]), "return");
+    await importData({ dataDir, directory: join(work, "copy"), sid: undefined, signal });
+    return withContents(join(work, "copy"), pathsOf);
+  }
+
   const COMMANDS = {
     async backup(source, work) {
       await backUp(source, join(work, "full.backup"));
@@ -134,12 +193,11 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
     },
     export: exported,
     async recover(source, work, accepted = {}) {
-      const isRunning = [...servers.values()].some(({ directory }) => directory === source);
-      const directory = isRunning ? source : join(work, "source");
-      if (!isRunning) await copyFiles(source, directory);
+      const directory = await ownCopyOf(source, work);
       await recover({ directory, isDryRun: false, isClone: false, accepted, signal });
       return withContents(directory, pathsOf);
     },
+    rollback: async (source, work) => rolledBack(await ownCopyOf(source, work), work),
   } satisfies Record<string, Copy>;
   type Outcomes = Record<keyof typeof COMMANDS, readonly string[] | RegExp>;
   const every = (outcome: readonly string[] | RegExp): Outcomes => ({
@@ -147,7 +205,12 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
     "backup --incremental": outcome,
     export: outcome,
     recover: outcome,
+    rollback: outcome,
   });
+
+  const IN_USE = { recover: /is in use/, rollback: /Two at once would destroy it/ };
+  /** The export goes on only with a flag, since it cannot know what the stopped servers have. */
+  const ALL_STOPPED = { ...every(ALL), export: /is stopped or unreachable.*--without-newer-writes/ };
 
   function check(state: string, source: () => string, outcomes: Outcomes): void {
     it.each(Object.keys(COMMANDS) as (keyof Outcomes)[])(`%s of a server that ${state}`, async (name) => {
@@ -186,12 +249,21 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
   });
 
   describe("while the ensemble serves", () => {
-    check("is healthy", () => at(`${follower}`), { ...every(ALL), recover: /is in use/ });
+    check("is healthy", () => at(`${follower}`), { ...every(ALL), ...IN_USE });
     check("was stopped before the writes", () => at("3"), {
       backup: [],
       "backup --incremental": /No leader confirm/,
       export: /has newer writes/,
       recover: /has a quorum/,
+      // ZooKeeper's election compares the logs.
+      rollback: [],
+    });
+
+    it("restore fails without --clone, also if the backup has every write so far", async () => {
+      const work = testDirectory();
+      await backUp(at(`${leader}`), join(work, "full.backup"));
+      const restoring = restored(join(work, "full.backup"), work, { intent: {}, sid: 3 });
+      await expectOutcome(restoring, work, /^Server 1, 2 is serving clients.*--clone/);
     });
 
     it("recover asks the stored addresses too, if the lines name new machines", async () => {
@@ -207,17 +279,34 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
 
   describe("after a crash of all servers", () => {
     beforeAll(() => stop(1, 2), 60_000);
-    check("crashed as leader", () => at("crashed-leader"), every(ALL));
-    check("crashed as follower", () => at("crashed-follower"), every(ALL));
-    check("was stopped in order", () => at(`${leader}`), every(ALL));
+    check("crashed as leader", () => at("crashed-leader"), ALL_STOPPED);
+    check("crashed as follower", () => at("crashed-follower"), ALL_STOPPED);
+    check("was stopped in order", () => at(`${leader}`), ALL_STOPPED);
     check("has lost its log", () => at("no-log"), {
       ...every(/log of .* are missing.*--without-log/),
       backup: /log of .* are missing/,
       "backup --incremental": /log of .* are missing|No leader confirm/,
+      rollback: /log .* missing/,
+    });
+
+    it.each(["crashed-leader", "crashed-follower"])(
+      "with the flag, the export of %s has its whole log",
+      async (name) => {
+        const work = testDirectory();
+        await expectOutcome(exported(at(name), work, ALONE), work, ALL);
+      },
+    );
+
+    it("the export of a member needs no flag if every other voter answers, here with an empty disk", async () => {
+      onTestFinished(() => stop(...servers.keys()));
+      await Promise.all([follower, 3].map((sid) => start(sid, at(`emptied-${sid}`))));
+      const work = testDirectory();
+      await expectOutcome(exported(at("crashed-leader"), work), work, ALL);
     });
 
     it("the export of a member does not claim to have everything", async () => {
-      const said = await exportData({ directory: at("3"), logDirectory: undefined, target: testDirectory() });
+      const request = { directory: at("3"), logDirectory: undefined, target: testDirectory(), accepted: ALONE };
+      const said = await exportData(request);
       expect(said).toContain("Exported this server's data up to zxid");
     });
 
@@ -232,7 +321,7 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
 
     describe("with the log in dataLogDir", () => {
       beforeAll(async () => {
-        for (const name of ["mounted", "unmounted"]) {
+        for (const name of ["mounted", "returned", "unmounted"]) {
           await copyFiles(at("crashed-leader"), at(name));
           const options = { directory: at(name), logFolder: at(`${name}-log`), sid: leader };
           const engine = await openLmdbEngine({ ...options, tables: STATE_TABLES, segmentBytes: 65_536 });
@@ -243,28 +332,29 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
         }
         await rm(at("unmounted-log"), { recursive: true });
       }, 60_000);
-      it.each(["backup", "backup --incremental", "export", "recover"] as const)("%s follows the link", async (name) => {
+      it.each(Object.keys(COMMANDS) as (keyof Outcomes)[])("%s follows the link", async (name) => {
         const [lost, work] = [testDirectory(), testDirectory()];
         const inPlace: Copy = async (directory) => {
           await recover({ directory, isDryRun: false, isClone: false, signal });
           return withContents(directory, pathsOf);
         };
-        const copy = name === "recover" ? inPlace : COMMANDS[name];
-        await expectOutcome(copy(at("unmounted"), lost), lost, /Mount that disk/);
-        await expectOutcome(copy(at("mounted"), work), work, ALL);
+        const copy: Copy = name === "recover" ? inPlace : name === "rollback" ? rolledBack : COMMANDS[name];
+        await expectOutcome(copy(at("unmounted"), lost, ALONE), lost, /[Mm]ount/);
+        await expectOutcome(copy(at(name === "rollback" ? "returned" : "mounted"), work, ALONE), work, ALL);
       });
     });
 
     it.each(["export", "recover"] as const)("%s goes on without the log if a flag says so", async (name) => {
-      expect(await COMMANDS[name](at("no-log"), testDirectory(), { withoutLog: true })).toContain("/");
+      expect(await COMMANDS[name](at("no-log"), testDirectory(), { ...ALONE, withoutLog: true })).toContain("/");
     });
   });
 
   describe("beside one server that runs without a leader", () => {
     beforeAll(() => start(follower, at("crashed-follower")), 60_000);
-    check("is cut off", () => at("crashed-follower"), { ...every(/No leader confirm/), recover: /is in use/ });
+    check("is cut off", () => at("crashed-follower"), { ...every(/No leader confirm/), ...IN_USE });
     check("has older data", () => at("3"), {
       ...every(/has newer writes.*--without-newer-writes/),
+      rollback: [],
       backup: [],
       "backup --incremental": /No leader confirm/,
     });
@@ -282,13 +372,20 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       expect(await pathsOf(contentsOfState(engine.state.snapshot()))).toEqual(expect.arrayContaining(ALL));
     });
 
-    it("restore --replace of an older backup fails, unless a flag accepts the loss", async () => {
+    it.each([{ replaces: true }, {}])(
+      "restore of an older backup with %o needs a flag for the loss",
+      async (intent) => {
+        const work = testDirectory();
+        const restoring = (accepted: Accepted) => restored(at("earlier/"), work, { intent, sid: 3, accepted });
+        await expectOutcome(restoring({}), work, new RegExp(`Server ${follower} has newer writes`));
+        expect(await restoring(ALONE)).toContain("/");
+      },
+    );
+
+    it("restore under the id of that server fails", async () => {
       const work = testDirectory();
-      await mkdir(join(work, "copy"));
-      await writeFile(join(work, "copy/myid"), "3\n");
-      await expect(restored(at("earlier/"), work, true)).rejects.toThrow(`Server ${follower} has newer writes`);
-      expect(existsSync(join(work, "copy/meta"))).toBe(false);
-      expect(await restored(at("earlier/"), work, true, { withoutNewerWrites: true })).toContain("/");
+      const restoring = restored(at("earlier/"), work, { intent: { replaces: true }, sid: follower });
+      await expectOutcome(restoring, work, new RegExp(`Server ${follower} is still running`));
     });
   });
 
@@ -303,14 +400,17 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
     it("export and restore --replace of the data from before fail", async () => {
       const work = testDirectory();
       await expectOutcome(exported(at("3"), work), work, /has newer writes/);
-      await mkdir(join(work, "copy"));
-      await writeFile(join(work, "copy/myid"), "3\n");
-      await expect(restored(at("earlier/"), work, true)).rejects.toThrow("has newer writes");
+      await expectOutcome(
+        restored(at("earlier/"), work, { intent: { replaces: true }, sid: 3 }),
+        work,
+        /has newer writes/,
+      );
     });
   });
 });
 
 // kills mutation: import-needs-log
+// kills mutation: copy-of-current-side
 describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
   const GOLDEN = fileURLToPath(new URL("../../../../packages/zookeeper-files/test/golden/version-2", import.meta.url));
   const ALL = ["/a", "/a/c", "/later2", "/later3"];
@@ -330,36 +430,85 @@ describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
     expect((await importData({ ...request, until: 0xcn })).join()).toContain("Imported");
   });
 
-  describe.each(["import", "export"])("by %s", (command) => {
+  /** A copy of the files, of which some are in another directory. */
+  async function filesWith(moved: readonly string[], work: string) {
+    const [dataDir, elsewhere] = [join(work, "data"), join(work, "elsewhere")];
+    await cp(GOLDEN, join(dataDir, "version-2"), { recursive: true });
+    for (const name of moved) {
+      await cp(join(GOLDEN, name), join(elsewhere, "version-2", name));
+      await rm(join(dataDir, "version-2", name));
+    }
+    return { dataDir, elsewhere };
+  }
+
+  type Conversion = (
+    dataDir: string,
+    dataLogDir: string | undefined,
+    work: string,
+    accepted?: Accepted,
+  ) => Promise<string>;
+
+  /** Each resolves to the directory that has the copy. */
+  const COMMANDS = {
+    async import(dataDir, dataLogDir, work, accepted = {}) {
+      await importData({ dataDir, dataLogDir, directory: join(work, "copy"), sid: undefined, accepted, signal });
+      return join(work, "copy");
+    },
+    async export(directory, logDirectory, work, accepted = {}) {
+      await exportData({ directory, logDirectory, target: join(work, "copy"), accepted });
+      return join(work, "copy");
+    },
+    takeover: (dataDir, dataLogDir, work) => takeOver(dataDir, dataLogDir, work).then(() => dataDir),
+  } satisfies Record<string, Conversion>;
+
+  describe.each(Object.keys(COMMANDS) as (keyof typeof COMMANDS)[])("by %s", (name) => {
+    const missing = name === "takeover" ? /writes may be missing.*dataLogDir.*--without-log/ : NO_LOG;
     it.each([
       { state: "is intact", moved: [], outcome: ALL },
       { state: "is elsewhere, and named", moved: LOGS, isNamed: true, outcome: ALL },
-      { state: "is elsewhere", moved: LOGS, outcome: NO_LOG },
+      { state: "is elsewhere", moved: LOGS, outcome: missing },
       {
         state: "is elsewhere, like all but the first snapshot",
         moved: [...LOGS, "snapshot.8.snappy", "snapshot.b.gz"],
-        outcome: NO_LOG,
+        outcome: missing,
       },
-      { state: "is elsewhere, except for an old file", moved: LOGS.slice(1), outcome: NO_LOG },
-      { state: "is given up", moved: LOGS, accepted: { withoutLog: true }, outcome: ["/later2"] },
-    ])("whose log $state", async ({ moved, isNamed, accepted = {}, outcome }) => {
+      { state: "is elsewhere, except for an old file", moved: LOGS.slice(1), outcome: missing },
+    ])("whose log $state", async ({ moved, isNamed, outcome }) => {
       const work = testDirectory();
-      const [dataDir, elsewhere, copy] = [join(work, "data"), join(work, "elsewhere"), join(work, "copy")];
-      await cp(GOLDEN, join(dataDir, "version-2"), { recursive: true });
-      for (const name of moved) {
-        await cp(join(GOLDEN, name), join(elsewhere, name));
-        await rm(join(dataDir, "version-2", name));
-      }
-      const dataLogDir = isNamed === true ? elsewhere : undefined;
-      const copying =
-        command === "import"
-          ? importData({ dataDir, dataLogDir, directory: copy, sid: undefined, accepted, signal })
-          : exportData({ directory: dataDir, logDirectory: dataLogDir, target: copy, accepted });
+      const { dataDir, elsewhere } = await filesWith(moved, work);
+      const copying = COMMANDS[name](dataDir, isNamed === true ? elsewhere : undefined, work);
       await expectOutcome(
-        copying.then(() => withContents(copy, pathsOf)),
+        copying.then((copy) => withContents(copy, pathsOf)),
         work,
         outcome,
       );
     });
+  });
+
+  it.each(["import", "export"] as const)("%s goes on without the log if a flag says so", async (name) => {
+    const work = testDirectory();
+    const copy = await COMMANDS[name]((await filesWith(LOGS, work)).dataDir, undefined, work, { withoutLog: true });
+    expect(await withContents(copy, pathsOf)).toContain("/later2");
+  });
+
+  it("during a takeover, only the side that has the vote is copied", async () => {
+    const work = testDirectory();
+    const { dataDir } = await filesWith([], work);
+    const host = await takeOver(dataDir, undefined, work);
+    {
+      await using server = await startServer(await host.openEngine(), { clientPort: 0 });
+      await using zk = await connect(`127.0.0.1:${server.address.port}`);
+      await zk.create("/since");
+    }
+    await expect(COMMANDS.import(dataDir, undefined, testDirectory())).rejects.toThrow("Rookery may have newer writes");
+    await giveBackHere(host, "return");
+    const copy = await COMMANDS.import(dataDir, undefined, testDirectory());
+    expect(await withContents(copy, pathsOf)).toEqual(expect.arrayContaining([...ALL, "/since"]));
+    for (const copyOfRookerys of [
+      () => exported(dataDir, work),
+      () => backUp(dataDir, join(work, "full.backup")),
+      () => recover({ directory: dataDir, isDryRun: false, isClone: false, signal }),
+    ])
+      await expect(copyOfRookerys()).rejects.toThrow("ZooKeeper may have newer writes");
   });
 });

@@ -16,13 +16,14 @@ import {
 import { isFileManagerMetadata, makeDirectory, syncDirectory } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { askForSnapshot, type ZooKeeperSnapshot } from "./control.ts";
-import { type Accepted, accept } from "./losses.ts";
+import { type Accepted, accept, type Loss } from "./losses.ts";
 import { logLosses } from "./lost-log.ts";
 import { writeNewFile } from "./new-file.ts";
-import { askOthers, newerWrites } from "./other-servers.ts";
+import { type Answers, askOthers, newerWrites } from "./other-servers.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { isOnlyVoterIn, readAllOfZooKeeper, readStopped } from "./source.ts";
+import { writesOfZooKeeper } from "./takeover-sides.ts";
 
 export interface ExportRequest {
   /** A Rookery data directory, or ZooKeeper's own from before a migration. */
@@ -84,14 +85,9 @@ interface Exported extends ZooKeeperSnapshot {
 async function fromStopped({ directory, config, accepted }: ExportRequest): Promise<Exported> {
   const engine = await readStopped(directory, { mayLackLog: true });
   try {
-    const warnings = accept(await logLosses(directory, engine), accepted);
-    if (!(await isOnlyVoterIn(engine))) {
-      const remedy = "Export that server instead.";
-      warnings.push(...accept(newerWrites(await askOthers(engine, config), remedy), accepted));
-      warnings.push(
-        'This server is one of several. If the others are stopped too, export the one for which "rookery verify" shows the highest zxid.',
-      );
-    }
+    const losses = [...(await logLosses(directory, engine)), ...(await writesOfZooKeeper(directory))];
+    if (!(await isOnlyVoterIn(engine))) losses.push(...lossesOfOthers(await askOthers(engine, config)));
+    const warnings = accept(losses, accepted);
     // Any entry of the log may have been acknowledged, also if this server has not learnt of that.
     // mutation: export-has-whole-log
     await replay(engine, engine.log.last.index, true);
@@ -110,6 +106,17 @@ async function fromStopped({ directory, config, accepted }: ExportRequest): Prom
     await engine.close();
     throw error;
   }
+}
+
+/** A member has every acknowledged write only if each other voter answers that it has no newer one. */
+function lossesOfOthers(answers: Answers): readonly Loss[] {
+  const losses = newerWrites(answers, "Export that server instead.");
+  // mutation: export-hears-all-voters
+  if (answers.absentVoters.length === 0) return losses;
+  const text =
+    `Server ${answers.absentVoters.join(", ")} is stopped or unreachable, and may have newer writes. Start a majority, and export a running server. ` +
+    'Otherwise export the server for which "rookery verify" shows the highest zxid.';
+  return [...losses, { text, acceptedBy: "withoutNewerWrites" }];
 }
 
 async function fromZooKeeper({ directory, logDirectory, accepted }: ExportRequest): Promise<Exported> {

@@ -23,7 +23,7 @@ export async function recordBackup(directory: string, gapMs?: number): Promise<v
 }
 
 /** If no backup has succeeded yet, records one in the first second of 1970, so that the alert on its age fires. */
-export async function recordFailure(directory: string): Promise<void> {
+export async function recordAttempt(directory: string): Promise<void> {
   const path = join(directory, FILE);
   await lstat(path)
     .catch(() => replaceEmptyFile(path, new Date(1000)))

@@ -15,10 +15,12 @@ const ANSWER_MS = 4000;
 type Member = EnsembleOptions["members"][number];
 type Writes = Pick<StorageEngine["log"]["last"], "epoch" | "counter">;
 
-/** The other servers, by their ids. Those that are down, or have nothing newer, are in no list. */
+/** The other servers, by their ids. Those that answer and have nothing newer are in no list. */
 export interface Answers {
   /** They serve, and prove a quorum. */
   readonly serving: readonly number[];
+  /** They serve the ensemble that was asked about, or a successor, and so may acknowledge more writes. */
+  readonly acknowledging: readonly number[];
   /** Their logs end later than this one. */
   readonly newer: readonly { readonly id: number; readonly zxid: string }[];
   /** They accept connections and do not answer, as when TLS fails or the process is frozen. */
@@ -27,30 +29,34 @@ export interface Answers {
   readonly refusals: readonly { readonly id: number; readonly reason: string }[];
   /** Their hosts do not respond at all, as after the loss of a site. */
   readonly unreachable: readonly number[];
+  /** The voters that are stopped or unreachable. Nobody knows what their disks have. */
+  readonly absentVoters: readonly number[];
   /** Why nobody was asked. */
   readonly failure?: string;
 }
 
-const NOBODY: Answers = { serving: [], newer: [], mute: [], refusals: [], unreachable: [] };
-
-export interface Question {
-  /** The ensemble whose writes count, with those of its successors. Default: the engine's. */
-  readonly clusterId?: string | undefined;
-  /** Asks nobody unless the settings have server lines, or are in a file that cannot be used. */
-  readonly needsLines?: boolean;
-}
+const NOBODY: Answers = {
+  serving: [],
+  acknowledging: [],
+  newer: [],
+  mute: [],
+  refusals: [],
+  unreachable: [],
+  absentVoters: [],
+};
 
 /**
  * One serving server of the same ensemble, or of a successor, proves that it has a quorum. Servers of another ensemble
  * count only if they are a majority of the voters, since the address of a lost server may have been reused.
+ * @param clusterId - The ensemble whose writes count, with those of its successors.
  */
 export async function askOthers(
   engine: StorageEngine,
   configPath: string | undefined,
-  { clusterId = engine.meta.clusterId, needsLines = false }: Question = {},
+  clusterId = engine.meta.clusterId,
 ): Promise<Answers> {
   const sources = await sourcesOf({ flags: {}, numberedFlags: {}, configPath });
-  const ensemble = sources ? ensembleOf(engine, sources, needsLines) : "the configuration file cannot be read";
+  const ensemble = sources ? ensembleOf(engine, sources) : "the configuration file cannot be read";
   if (typeof ensemble === "string") return { ...NOBODY, failure: ensemble };
   if (ensemble === undefined) return NOBODY;
   const { members } = ensemble;
@@ -82,10 +88,14 @@ export async function askOthers(
       const writes = own.find((one) => one.sid === member.sid && one.writes && isNewer(one.writes))?.writes;
       return writes === undefined ? [] : [{ id: idOf(member), zxid: zxidText({ ...last, ...writes }) }];
     });
+    const mute = [...new Set(silent.filter((one) => listening.has(one)).map(idOf))];
+    const isAbsent = (member: Member) => !reports.some(({ sid }) => sid === member.sid) && !mute.includes(idOf(member));
     return {
       serving: hasQuorum ? serving.map(idOf) : [],
+      acknowledging: members.filter(({ sid }) => own.some((one) => one.sid === sid && one.isServing)).map(idOf),
       newer,
-      mute: [...new Set(silent.filter((one) => listening.has(one)).map(idOf))],
+      mute,
+      absentVoters: members.filter((one) => one.role === "participant" && !isSelf(one) && isAbsent(one)).map(idOf),
       refusals: asked.flatMap((one) =>
         one.silent.flatMap((member) => {
           const reason = one.refusals.get(member.sid);
@@ -115,6 +125,27 @@ export function newerWrites({ newer, mute, refusals, failure }: Answers, remedy:
   return texts.map((text) => ({ text, acceptedBy: "withoutNewerWrites" }));
 }
 
+/**
+ * For the commands that give up the servers which are gone. A lost host never refuses a connection, so silence counts as
+ * a refused connection does. Undefined if every host has responded.
+ */
+export function lostHostsText({ unreachable }: Answers): string | undefined {
+  if (unreachable.length === 0) return undefined;
+  return `The host of server ${unreachable.join(", ")} does not respond, so it counts as lost. If it is only cut off, do not start this data.`;
+}
+
+/**
+ * The writes of the server whose id restored data takes. It has another directory, so it may still run. It cannot be
+ * asked, since a server answers only the other members.
+ */
+export async function writesOfPredecessor(engine: StorageEngine, remedy: string): Promise<readonly Loss[]> {
+  const own = publishedIn(engine).find(({ sid }) => sid === engine.meta.sid);
+  // mutation: restore-finds-predecessor
+  if (own === undefined || !(await listens(own, AbortSignal.timeout(ANSWER_MS)))) return [];
+  const text = `Server ${idOf(own)} is still running at ${own.host}:${own.peerPort}, and may have newer writes. ${remedy}`;
+  return [{ text, acceptedBy: "withoutNewerWrites" }];
+}
+
 async function listens({ host, peerPort }: Member, signal: AbortSignal): Promise<boolean> {
   const socket = connect({ host, port: peerPort }).on("error", () => {});
   try {
@@ -131,19 +162,16 @@ async function listens({ host, peerPort }: Member, signal: AbortSignal): Promise
  * The settings for peers, with the members of the server lines and those that only the data names. Undefined if there
  * is no other member, and a text if the settings are invalid.
  */
-function ensembleOf(
-  engine: StorageEngine,
-  sources: ConfigurationInput,
-  needsLines: boolean,
-): EnsembleOptions | string | undefined {
+function ensembleOf(engine: StorageEngine, sources: ConfigurationInput): EnsembleOptions | string | undefined {
   const { sid } = engine.meta;
   const published = publishedIn(engine);
+  const hasPeers = published.some((member) => member.sid !== sid);
   const input = { ...sources, isMyidOptional: true };
   let outcome = configure(input);
-  if (needsLines && !outcome.ok && sources.file === undefined) return undefined;
+  if (!hasPeers && !outcome.ok && sources.file === undefined) return undefined;
   // The settings for peers, such as TLS, count only for an ensemble.
   if (outcome.ok && outcome.configuration.ensemble === undefined) {
-    if (needsLines || published.every((member) => member.sid === sid)) return undefined;
+    if (!hasPeers) return undefined;
     const flags = { ...input.flags, standaloneEnabled: "false" };
     const numberedFlags = outcome.configuration.numbered.length > 0 ? {} : { server: [PLACEHOLDER_LINE] };
     outcome = configure({ ...input, flags, numberedFlags });

@@ -18,10 +18,11 @@ import { codeOf } from "../errors.ts";
 import { type Accepted, accept, type Loss, objectionTo } from "./losses.ts";
 import { logLosses, lostLogText } from "./lost-log.ts";
 import { fillDirectory, myidIn } from "./new-directory.ts";
-import { askOthers, newerWrites } from "./other-servers.ts";
+import { askOthers, lostHostsText, newerWrites } from "./other-servers.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
+import { writesOfZooKeeper } from "./takeover-sides.ts";
 
 export interface RecoverRequest {
   readonly directory: string;
@@ -74,7 +75,7 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
     // The id may be a setting, without a file. The engine has only the internal id, which differs for 0 and above 255.
     const own = publishedIn(engine).find(({ sid }) => sid === engine.meta.sid);
     id ??= own && idOf(own);
-    if (!isClone) losses.push(...(await lossesOfOthers(engine, request)));
+    if (!isClone) losses.push(...(await writesOfZooKeeper(directory)), ...(await lossesOfOthers(engine, request)));
     notes.push(...(isDryRun ? losses.map(objectionTo) : accept(losses, request.accepted)));
   };
   if (isDryRun) {
@@ -112,10 +113,10 @@ function isRestored(directory: string): boolean {
 /** The writes of other servers that the recovery would discard. */
 async function lossesOfOthers(engine: StorageEngine, request: RecoverRequest): Promise<readonly Loss[]> {
   const answers = await askOthers(engine, request.config);
-  const { serving, unreachable } = answers;
+  const { serving } = answers;
   if (serving.length === 0) {
-    if (unreachable.length > 0)
-      request.warn?.(`The host of server ${unreachable.join(", ")} does not respond, so it counts as lost.`);
+    const lostHosts = lostHostsText(answers);
+    if (lostHosts !== undefined) request.warn?.(lostHosts);
     return newerWrites(answers, "Stop that server, and recover it instead.");
   }
   const text =

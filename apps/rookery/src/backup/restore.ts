@@ -14,12 +14,13 @@ import {
 } from "@rookery/backup";
 import { readZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
 import { STATE_TABLES } from "@rookery/server";
+import type { StorageEngine } from "@rookery/storage";
 import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
 import { type Accepted, accept } from "./losses.ts";
 import { fillDirectory } from "./new-directory.ts";
-import { askOthers, newerWrites } from "./other-servers.ts";
+import { askOthers, lostHostsText, newerWrites, writesOfPredecessor } from "./other-servers.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
@@ -53,6 +54,7 @@ export interface RestoreOutcome {
 export async function restore(request: RestoreRequest): Promise<RestoreOutcome> {
   const { directory, from, until, clusterId, sid, signal, storageEngine, keys, intent = {} } = request;
   const progress = new Progress("restoring", signal);
+  let notes: readonly string[] = [];
   const fill = (parts: readonly Part[]) =>
     fillDirectory(
       directory,
@@ -60,12 +62,8 @@ export async function restore(request: RestoreRequest): Promise<RestoreOutcome> 
       async (engine) => {
         const restored = await restoreInto(engine, parts, until, progress.add, undefined, intent);
         if (!restored.isReached) throw new Refusal(notReached(parts));
-        if (intent.isClone !== true) {
-          // Without --replace, only a server at the address of an old voter replaces the backup's ensemble.
-          const question = { clusterId: restored.source?.clusterId, needsLines: intent.replaces !== true };
-          const remedy = 'To keep them, use "rookery recover" on that server. For a copy, use --clone.';
-          accept(newerWrites(await askOthers(engine, request.config, question), remedy), request.accepted);
-        }
+        // mutation: restore-asks-first
+        if (intent.isClone !== true) notes = await askReplaced(engine, restored, request);
         return restored;
       },
       storageEngine,
@@ -79,7 +77,25 @@ export async function restore(request: RestoreRequest): Promise<RestoreOutcome> 
   const { position, rows, entries } = restored;
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
   const line = `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${directory} (${progress.end()}).`;
-  return { line, effect: effectOf(restored, intent) };
+  return { line, effect: [...notes, effectOf(restored, intent)].join("\n") };
+}
+
+/**
+ * Asks the servers that the restored data may replace. Resolves to a line for each loss that is accepted.
+ * @throws {@link Refusal}
+ */
+async function askReplaced(engine: StorageEngine, { source }: Restored, request: RestoreRequest): Promise<string[]> {
+  const remedy = 'To keep them, stop that server and use "rookery recover" on it. For a copy, use --clone.';
+  const [answers, own] = await Promise.all([
+    askOthers(engine, request.config, source?.clusterId),
+    writesOfPredecessor(engine, remedy),
+  ]);
+  const losses = [...newerWrites(answers, remedy), ...own];
+  if (answers.acknowledging.length > 0) {
+    const text = `Server ${answers.acknowledging.join(", ")} is serving clients, and may acknowledge more writes. Stop it first. For a copy, use --clone.`;
+    losses.push({ text, acceptedBy: "withoutNewerWrites" });
+  }
+  return [...accept(losses, request.accepted), lostHostsText(answers) ?? []].flat();
 }
 
 function effectOf({ source }: Restored, { isClone, replaces }: RestoreOptions): string {

@@ -11,6 +11,7 @@ import { askForBackup, isServed } from "./control.ts";
 import { type Accepted, accept, type Loss } from "./losses.ts";
 import { lostLogText, mayLackWrites, unmountedLogText } from "./lost-log.ts";
 import { Refusal } from "./refusal.ts";
+import { writesOfRookery, writesOfZooKeeper } from "./takeover-sides.ts";
 
 export interface Source {
   readonly bytes: Readable;
@@ -18,7 +19,7 @@ export interface Source {
   readonly online: boolean;
   /** Set if files of a stopped server's log are missing, and the state has all their writes. */
   readonly note?: string | undefined;
-  /** Set if writes may be lost with such files. */
+  /** Set if writes may be lost with such files, or if ZooKeeper may have newer ones. */
   readonly problem?: string | undefined;
   close(): Promise<void>;
 }
@@ -31,6 +32,7 @@ export async function openSource(
 ): Promise<Source> {
   const bytes = await askForBackup(directory, after, undefined, signal);
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
+  const [outdated] = await writesOfZooKeeper(directory);
   const engine = await readStopped(directory, { mayLackLog: true });
   const objection = await unmountedLogText(directory, engine);
   if (objection !== undefined) {
@@ -38,11 +40,13 @@ export async function openSource(
     throw new Refusal(`${objection} Nothing was changed.`);
   }
   const now = Date.now();
-  const isCurrent = !mayLackWrites(engine) && (await isOnlyVoterIn(engine));
+  const isCurrent = outdated === undefined && !mayLackWrites(engine) && (await isOnlyVoterIn(engine));
   const chunks =
     after === undefined ? takeFull(engine, now, true, isCurrent) : takeIncremental(engine, after, now, isCurrent);
   const lost = lostLogText(directory, engine);
-  const remarks = mayLackWrites(engine) ? { problem: `${lost} The backup was written without them.` } : { note: lost };
+  const remarks = mayLackWrites(engine)
+    ? { problem: `${lost} The backup was written without them.` }
+    : { problem: outdated?.text, note: lost };
   return {
     bytes: Readable.from(chunks, { objectMode: false }),
     online: false,
@@ -88,15 +92,16 @@ export async function readAllOfZooKeeper(
   onProgress?: (bytes: number) => void,
 ): ReturnType<typeof readZooKeeper> {
   const losses: Loss[] = [];
+  let newer: readonly string[] = [];
   if (range.until === undefined) {
     const { serversOn } = await import("@rookery/takeover/internal");
     const dataDir = basename(range.dataDir) === "version-2" ? dirname(range.dataDir) : range.dataDir;
     const text = (pid: number) =>
       `ZooKeeper is running on ${dataDir} (pid ${pid}), and may acknowledge more writes. Stop it first.`;
-    accept(
-      (await serversOn(dataDir)).map((pid) => ({ text: text(pid), acceptedBy: "withoutNewerWrites" })),
-      accepted,
+    const running = (await serversOn(dataDir)).map(
+      (pid): Loss => ({ text: text(pid), acceptedBy: "withoutNewerWrites" }),
     );
+    newer = accept([...running, ...(await writesOfRookery(dataDir))], accepted);
   }
   const data = await readZooKeeper(range, onProgress);
   if (data.missingLog !== undefined) losses.push({ text: data.missingLog, acceptedBy: "withoutLog" });
@@ -105,7 +110,7 @@ export async function readAllOfZooKeeper(
     losses.push({ text, acceptedBy: "withoutDigest" });
   }
   accept(losses, accepted);
-  return data;
+  return { ...data, warnings: [...newer, ...data.warnings] };
 }
 
 /** Whether this server is the only voter, so that no other can have acknowledged a write. */

@@ -8,13 +8,12 @@ import { expect, it } from "vitest";
 import { SETTINGS } from "../../test/virtual-clock.ts";
 import { importBase } from "./initial-import.ts";
 
-it("a ZooKeeper without any write needs no log, but the directory of its log", async () => {
-  const [dataDir, dataLogDir] = [testDirectory(), testDirectory()];
+// kills mutation: takeover-needs-log
+it.each(["end", "stored"] as const)("the first snapshot without any log is not imported up to %s", async (wanted) => {
+  const dataDir = testDirectory();
   await mkdir(join(dataDir, "version-2"));
   await writeFile(join(dataDir, "version-2/snapshot.0"), writeTree(new ZkTree()));
-  const settings = { ...SETTINGS, members: [], dataDir, dataLogDir };
-  const importing = () => importBase(openMemoryEngine({ tables: STATE_TABLES }), settings, "end");
-  await expect(importing()).rejects.toThrow("Correct dataLogDir");
-  await mkdir(join(dataLogDir, "version-2"));
-  expect((await importing()).mark.zxid).toBe("0x0");
+  const settings = { ...SETTINGS, members: [], dataDir, dataLogDir: undefined };
+  const importing = importBase(openMemoryEngine({ tables: STATE_TABLES }), settings, wanted);
+  await expect(importing).rejects.toThrow("Correct dataLogDir");
 });

@@ -1,8 +1,7 @@
 /** The initial state of a copy, and the identity of the ensemble that all copies with that state bootstrap (T2). */
 
 import { createHmac } from "node:crypto";
-import { createReadStream, existsSync } from "node:fs";
-import { join } from "node:path";
+import { createReadStream } from "node:fs";
 import { installTree } from "@rookery/backup/internal";
 import type { Founder } from "@rookery/consensus";
 import { quorumSystemOf } from "@rookery/consensus/internal";
@@ -35,18 +34,7 @@ export async function importBase(
     wanted === "stored"
       ? ((await loggedCutover(settings)) ?? storedCutover((await read(settings, undefined)).tree))
       : wanted;
-  const { tree, isDigestRight, missingLog, warnings } = await read(
-    settings,
-    asked === "end" ? undefined : BigInt(asked.zxid),
-  );
-  // ZooKeeper creates the directory of its log at its start, and the first file with the first write.
-  const hasLogFolder = existsSync(join(settings.dataLogDir ?? settings.dataDir, "version-2"));
-  const isUnused = tree.zxid === 0n && hasLogFolder && warnings.every((warning) => warning === missingLog);
-  if (missingLog !== undefined && !isUnused)
-    throw new TakeoverError(
-      "STALE",
-      `${settings.dataLogDir ?? settings.dataDir} has no log of ZooKeeper's, or only an old one, so acknowledged writes may be missing. Correct dataLogDir. If the log is lost, use rookery import --without-log.`,
-    );
+  const { tree, isDigestRight } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
   if (asked !== "end" && storedCutover(tree).secret !== asked.secret)
     throw new TakeoverError("STALE", `${settings.dataDir} has the data of another ensemble.`);
   const cutover = asked === "end" ? { zxid: hex(tree.zxid), timeMs: Date.now(), secret: newSecret() } : asked;
@@ -92,6 +80,13 @@ async function read({ dataDir, dataLogDir, comparesDigests }: Settings, until: b
     if (codeOf(cause) !== "OUT_OF_RANGE" && codeOf(cause) !== "DAMAGED") throw cause;
     throw new TakeoverError("STALE", messageOf(cause), { cause });
   });
+  // The files of a server without any write are the same as those of a new one whose dataLogDir was forgotten.
+  // mutation: takeover-needs-log
+  if (data.missingLog !== undefined)
+    throw new TakeoverError(
+      "STALE",
+      `${dataLogDir ?? dataDir} has no log of ZooKeeper's, or only an old one, so acknowledged writes may be missing. Correct dataLogDir. If the log is lost, or no client has ever connected, use rookery import --without-log.`,
+    );
   if (data.isDigestRight === false && comparesDigests) throw new TakeoverError("DIFFERS", data.warnings.join(" "));
   return data;
 }

@@ -41,7 +41,12 @@ export async function runBornOld(options: SiteOptions): Promise<void> {
 async function cross(options: SiteOptions, limit: number, leadMs: number): Promise<boolean> {
   const env: NodeJS.ProcessEnv = { NODE_OPTIONS: preloading("old-clocks.cjs"), AGE_LIMIT: `${limit}` };
   // The certificates would have expired by those clocks.
-  const settings = { sslQuorum: false, secureClientPort: undefined, secureClientPortAddress: undefined };
+  const settings = {
+    sslQuorum: false,
+    secureClientPort: undefined,
+    secureClientPortAddress: undefined,
+    "client.portUnification": false,
+  };
   const crossingMs = Date.now() + leadMs;
   const site = await Site.plan(options, () => ({ settings, env: { ...env, AGE_CROSSING_MS: `${crossingMs}` } }));
   const zxid = (EPOCH << 32n) + BigInt(limit - ENTRIES_LEFT);
@@ -104,7 +109,7 @@ async function recover(site: Site, work: Work): Promise<void> {
     await work.round();
   }
   const backups = await site.backUp(3, "full");
-  await outputOf(rookeryCommand(["restore", backups, "--data-dir", join(site.directory, "restored")]));
+  await outputOf(rookeryCommand(["restore", backups, "--clone", "--data-dir", join(site.directory, "restored")]));
 }
 
 /** A client of each server increments one counter under one lock. No increment may be lost, and tokens must rise. */

@@ -107,7 +107,8 @@ class Operation {
   /** The server has outrun its log. The operator must learn of that, and must keep the older backups. */
   async #backUpWithGap(server: Server): Promise<void> {
     const before = readdirSync(this.#backups);
-    const { stderr } = await this.#backUp(server, "--incremental", "--full-every", "24h", "--keep", "1");
+    const flags = ["--config", server.config, "--compress", "--incremental", "--full-every", "24h", "--keep", "1"];
+    const { stderr } = await this.#site.command(["backup", this.#backups, ...flags], undefined, 1);
     demand(stderr.includes("the backups have a gap"), `the command does not report the gap: ${stderr}`);
     const pruned = before.filter((name) => !existsSync(join(this.#backups, name)));
     demand(pruned.length === 0, `the forced full backup has pruned ${pruned}`);

@@ -85,7 +85,7 @@ export class Site {
    * Runs `rookery` with the memory that the manual names. It must succeed, and must not be silent for long.
    * @param row - The words by which the manual's table names the command.
    */
-  async command(args: readonly string[], row = `\`${args[0]}\``): Promise<Ended> {
+  async command(args: readonly string[], row = `\`${args[0]}\``, code = 0): Promise<Ended> {
     const limitMib = commandMib(row, this.#znodes);
     const cgroup = this.cgroup(limitMib);
     const beganMs = performance.now();
@@ -112,7 +112,7 @@ export class Site {
       cgroup.remove();
     });
     console.log(`    rookery ${args[0]}: ${secondsText(performance.now() - beganMs)}, ${peakMib} of ${limitMib} MiB`);
-    if (ended.code !== 0) throw running.error(`ended with ${ended.status}`);
+    if (ended.code !== code) throw running.error(`ended with ${ended.status}`);
     if (silenceMs > SILENCE_MS_MAX) throw running.error(`showed no progress for ${secondsText(silenceMs)}`);
     return ended;
   }
