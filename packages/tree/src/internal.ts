@@ -1,11 +1,12 @@
 /** For other packages of Rookery only; it has no compatibility guarantee. */
 
-export { addIdentities, authenticate, isOpenToAll, permits, shownUser } from "./acl.ts";
+export { addIdentities, authenticate, fixAcl, isOpenToAll, permits, shownUser } from "./acl.ts";
 export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
 export { keeperResults } from "./keeper/results.ts";
 export { writeMultiHeader, writeStat } from "./reads/reads.ts";
 export { EPOCH_MEMBERS_KEY, LINEAGE_KEY, MEMBERS_KEY, rowOfFormat, TABLE, unconfirmedRootIn } from "./store/schema.ts";
 export { rowsOfState, StoredState } from "./store/stored.ts";
+export { writePin } from "./writes/pin.ts";
 export { SEQUENCE_END } from "./writes/prepare.ts";
 export { type Operation, sessionIdOf } from "./writes/transaction.ts";
 export { decodeTransaction } from "./writes/transaction-reader.ts";

@@ -32,7 +32,8 @@ import { Subtrees } from "../keeper/subtrees.ts";
 import { endOf, Pace } from "../steps.ts";
 import { isLongClose } from "../store/fetching.ts";
 import { parentOf, type Tree } from "../tree.ts";
-import { KIND, type Kind, Speculation, type Znode } from "../znode.ts";
+import { KIND, type Kind, Speculation, STAT, type Znode } from "../znode.ts";
+import { readPin } from "./pin.ts";
 import { isRootQuota, type OnQuota } from "./quotas.ts";
 import {
   type Change,
@@ -63,7 +64,7 @@ export interface PrepareConfig extends AuthConfig {
   readonly closesInBulk?: boolean;
   /**
    * The transactions that are proposed and not applied. Without them, a recursive remove fails where one of them
-   * creates a child.
+   * creates a child, and a pin misses a znode that they replace.
    */
   readonly inFlight?: () => Iterable<Transaction>;
   /**
@@ -297,9 +298,9 @@ export class Preparer {
       case OpCode.createTTL:
         return this.create(opcode, input, who, inMulti);
       case OpCode.delete:
-        return this.delete(input, who);
+        return this.delete(input, who, inMulti);
       case OpCode.setData:
-        return this.setData(input, who);
+        return this.setData(input, who, inMulti);
       case OpCode.setACL:
         return this.setAcl(input, who);
       case OpCode.check:
@@ -387,7 +388,7 @@ export class Preparer {
     };
   }
 
-  private delete(input: JuteReader, who: Requester): Operation | number {
+  private delete(input: JuteReader, who: Requester, inMulti: boolean): Operation | number {
     const path = input.string();
     const version = input.int();
     if (path === null) return ErrorCode.MARSHALLINGERROR;
@@ -401,13 +402,14 @@ export class Preparer {
     const seen = node === undefined ? undefined : this.seen(node);
     if (node === undefined || seen === undefined || !seen.exists) return ErrorCode.NONODE;
     if (version !== -1 && version !== seen.version) return ErrorCode.BADVERSION;
+    if (!inMulti && this.missesPin(input, node)) return ErrorCode.BADVERSION;
     if (seen.numChildren !== 0) return ErrorCode.NOTEMPTY;
     this.touch(node).exists = false;
     this.touch(parent).numChildren--;
     return { type: "delete", path };
   }
 
-  private setData(input: JuteReader, who: Requester): Operation | number {
+  private setData(input: JuteReader, who: Requester, inMulti: boolean): Operation | number {
     const path = input.string();
     const data = input.buffer();
     const version = input.int();
@@ -423,6 +425,7 @@ export class Preparer {
       if (quota !== ErrorCode.OK) return quota;
     }
     if (version !== -1 && version !== seen.version) return ErrorCode.BADVERSION;
+    if (!inMulti && this.missesPin(input, node)) return ErrorCode.BADVERSION;
     if (this.isInvalidData(path, data)) return ErrorCode.BADARGUMENTS;
     const touched = this.touch(node);
     touched.version = nextVersion(touched.version);
@@ -441,6 +444,7 @@ export class Preparer {
     if (node === undefined || seen === undefined || !seen.exists) return ErrorCode.NONODE;
     if (!permits(seen.acl, Permission.ADMIN, who.identities, this.config, path)) return ErrorCode.NOAUTH;
     if (version !== -1 && version !== seen.aversion) return ErrorCode.BADVERSION;
+    if (this.missesPin(input, node)) return ErrorCode.BADVERSION;
     const unconfirmed = path === "/" && !this.isOperator(who, node);
     const touched = this.touch(node);
     touched.aversion = nextVersion(touched.aversion);
@@ -448,6 +452,17 @@ export class Preparer {
     const change = { type: "setAcl", path, acl, aversion: touched.aversion } as const;
     if (path === "/") this.isProposedRootUnconfirmed = unconfirmed;
     return unconfirmed ? { ...change, unconfirmed } : change;
+  }
+
+  /** Whether the request names a czxid (`pin.ts`), and the path will have another znode when its turn comes. */
+  private missesPin(input: JuteReader, node: Znode): boolean {
+    const czxid = readPin(input);
+    if (czxid === undefined) return false;
+    for (const { change } of this.config.inFlight?.() ?? []) {
+      const operations = change.type === "multi" ? change.operations : [change];
+      if (operations.some((one) => one.type === "create" && one.path === node.path)) return true;
+    }
+    return !node.exists || node.wire.readBigInt64BE(node.stat + STAT.czxid) !== czxid;
   }
 
   /** Whether a client that may change the root's ACL has that right from the configuration or from an operator. */
