@@ -1,7 +1,6 @@
 /** The routes of the admin port, and the middleware that they share. */
-import type { AdminScope } from "@rookery/server";
 import { type Context, Hono } from "hono";
-import { Authentication, type Verdict } from "./authentication.ts";
+import { type Access, Authentication } from "./authentication.ts";
 import { callerAddress } from "./caller-address.ts";
 import { ROOKERY_COMMANDS } from "./commands/rookery.ts";
 import { Commands } from "./commands/run.ts";
@@ -50,14 +49,13 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   app.options("/", health("readyz"));
   app.on("OPTIONS", ["/metrics", commandUrl, `${commandUrl}/*`], (context) => context.text(""));
 
-  const permitOf = (context: Context<AdminEnv>, scope: AdminScope): Verdict => {
+  const rejectionOf = (context: Context<AdminEnv>, access: Access) => {
     const { socket } = context.env.incoming;
     const address = callerAddress(context, options);
-    const { port } = attached;
     const caller = { header: context.req.header("authorization"), address, subject: subjectOf(socket) };
-    return port === undefined ? "denied" : authentication.permit(port, caller, scope);
+    return authentication.rejection(attached.port, caller, access);
   };
-  addSnapshots(app, options, attached, permitOf, nowMs);
+  addSnapshots(app, options, attached, rejectionOf, nowMs);
 
   const list = (context: Context<AdminEnv>) => context.html(linksTo(commands, commandUrl));
   app.get(commandUrl, list);
@@ -73,9 +71,9 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
     if (body === TOO_LONG) return answer(413, { command: name, error: `the body is longer than ${BODY_MAX} bytes` });
     if (req.method === "POST" && !context.env.incoming.complete)
       return answer(400, { command: name, error: "the body broke off" });
-    const permit = (scope: AdminScope) => permitOf(context, scope);
+    const rejection = (access: Access) => rejectionOf(context, access);
     const query = new URL(req.url).searchParams;
-    const { status, json } = await commands.run({ method: req.method, name, port, options, query, body, permit });
+    const { status, json } = await commands.run({ method: req.method, name, port, options, query, body, rejection });
     return answer(status, json);
   });
 

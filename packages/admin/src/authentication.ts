@@ -20,6 +20,26 @@ export const UNVERIFIED =
   "authentication or ACLs to protect. Use a super user's credentials, or let a super user set an ACL on / that names the operators. " +
   "admin.trustOpenRoot=true restores ZooKeeper's rule";
 
+/** Source of the first three: ZooKeeper 3.9.5. */
+const PERMIT_ERRORS = {
+  missing: ["Auth info is missing for the command", 401],
+  unknown: ["Not authenticated", 401],
+  denied: ["Not authorized", 403],
+  unverified: [UNVERIFIED, 403],
+  "too many": ["Too many wrong credentials: try again in a minute", 429],
+} as const;
+
+/** What a route demands of its caller. */
+export interface Access {
+  /** The scope for which the caller must be an operator. Undefined if the route is not restricted. */
+  readonly scope: AdminScope | undefined;
+  /** Whether the route shows or changes znodes, or only their paths. The client ports must then admit the caller. */
+  readonly usesTree: boolean;
+}
+
+/** An error and its status. */
+export type Rejection = readonly [error: string, status: 401 | 403 | 429];
+
 export interface Caller {
   /** The value of `Authorization`. */
   readonly header: string | undefined;
@@ -40,7 +60,15 @@ export class Authentication {
     this.trustOpenRoot = trustOpenRoot;
   }
 
-  permit(port: AdminPort, { header, address, subject }: Caller, scope: AdminScope): Verdict {
+  /** Undefined if the caller may use a route with this access. */
+  rejection(port: AdminPort | undefined, caller: Caller, { scope, usesTree }: Access): Rejection | undefined {
+    if (port === undefined) return PERMIT_ERRORS.denied;
+    const verdict = scope === undefined ? "granted" : this.permit(port, caller, scope);
+    if (verdict !== "granted") return PERMIT_ERRORS[verdict];
+    return usesTree ? this.admit(port, caller) : undefined;
+  }
+
+  private permit(port: AdminPort, { header, address, subject }: Caller, scope: AdminScope): Verdict {
     if (header === undefined) return "missing";
     // The connection itself proves `ip` and `x509`, so the limit on guesses does not apply.
     const [, proven] = /^(ip|x509)(?: \S*)?$/.exec(header) ?? [];
@@ -55,6 +83,27 @@ export class Authentication {
   /** @param credentials - `user:password`. */
   permitDigest(port: AdminPort, credentials: string, address: string, scope: AdminScope): Verdict {
     return this.attempt(() => port.authorize("digest", credentials, address, undefined, scope));
+  }
+
+  private admit(port: AdminPort, { header = "", address, subject }: Caller): Rejection | undefined {
+    const { demand } = port.console.admit({ address, subject });
+    if (demand === undefined) return undefined;
+    const [, credentials] = header.length > HEADER_MAX ? [] : (/^digest (\S+)$/.exec(header) ?? []);
+    if (credentials === undefined)
+      return [`${demand}. A password goes into the header Authorization: digest USER:PASSWORD`, 403];
+    const verdict = this.attempt(() =>
+      port.console.admit({ address, subject, credentials }).demand === undefined ? "granted" : "denied",
+    );
+    if (verdict === "granted") return undefined;
+    return verdict === "too many" ? PERMIT_ERRORS[verdict] : [demand, 403];
+  }
+
+  /** Whether the settings or the JAAS file have this `user:password`. */
+  verify(port: AdminPort, credentials: string, address: string): Verdict {
+    return this.attempt(() => {
+      const { identities } = port.console.admit({ address, credentials });
+      return identities.some(({ scheme }) => scheme === "super" || scheme === "sasl") ? "granted" : "unknown";
+    });
   }
 
   private attempt(authorize: () => Permit): Verdict {

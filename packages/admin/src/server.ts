@@ -36,10 +36,6 @@ export async function startAdminServer(given: Partial<AdminOptions> = {}): Promi
     );
     return {
       ...server,
-      detach(stage) {
-        server.detach(stage);
-        console.detach();
-      },
       async stop() {
         console.stop();
         await server.stop();

@@ -6,8 +6,7 @@ import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import type { AdminScope } from "@rookery/server";
 import type { Context, Hono } from "hono";
-import type { Verdict } from "./authentication.ts";
-import { PERMIT_ERRORS } from "./commands/run.ts";
+import type { Access, Rejection } from "./authentication.ts";
 import { type JsonObject, writeJson } from "./json.ts";
 import type { AdminOptions } from "./options.ts";
 import { type AdminEnv, type Attached, BadSnapshotError, type TakenSnapshot } from "./route-context.ts";
@@ -19,19 +18,23 @@ const ENSEMBLE =
   "other server a new directory with its myid and an empty file named initialize. Then start all of them";
 
 /**
- * @param permit - Whether the caller is an operator.
+ * @param rejectionOf - Returns undefined if the caller has the access.
  * @param nowMs - A monotonic clock.
  */
 export function addSnapshots(
   app: Hono<AdminEnv>,
   { commandUrl, rateLimitMs, snapshotEnabled, restoreEnabled }: AdminOptions,
   attached: Attached,
-  permit: (context: Context<AdminEnv>, scope: AdminScope) => Verdict,
+  rejectionOf: (context: Context<AdminEnv>, access: Access) => Rejection | undefined,
   nowMs: () => number,
 ): void {
+  const refusalOf = (command: string, context: Context<AdminEnv>, scope: AdminScope): Response | undefined => {
+    const rejection = rejectionOf(context, { scope, usesTree: true });
+    return rejection && answer(rejection[1], command, rejection[0]);
+  };
   let lastMs = Number.NEGATIVE_INFINITY;
   const snapshot = async (context: Context<AdminEnv>): Promise<Response> => {
-    const refusal = refusalOf("snapshot", permit(context, "data"));
+    const refusal = refusalOf("snapshot", context, "data");
     if (refusal !== undefined) return refusal;
     const { port, takeSnapshot } = attached;
     const aclGeneration = port?.aclGeneration();
@@ -57,7 +60,7 @@ export function addSnapshots(
     }
     // The snapshot may hold a protected znode that a client has created meanwhile, and perhaps deleted again.
     const hasNewAcls = attached.port !== port || port?.aclGeneration() !== aclGeneration;
-    const lateRefusal = refusalOf("snapshot", permit(context, hasNewAcls ? "history" : "data"));
+    const lateRefusal = refusalOf("snapshot", context, hasNewAcls ? "history" : "data");
     if (lateRefusal !== undefined) return lateRefusal;
     const facts = { last_zxid: `0x${taken.zxid.toString(16)}`, snapshot_size: `${taken.bytes}` };
     if (context.req.query("streaming")?.toLowerCase() === "false") return answer(200, "snapshot", null, facts);
@@ -68,7 +71,7 @@ export function addSnapshots(
   let isRestoring = false;
   const restore = async (context: Context<AdminEnv>): Promise<Response> => {
     if (attached.port === undefined) return answer(503, "restore", `Not now: ${attached.stage}`);
-    const refusal = refusalOf("restore", permit(context, "data"));
+    const refusal = refusalOf("restore", context, "data");
     if (refusal !== undefined) return refusal;
     if (context.req.method !== "POST")
       return answer(405, "restore", "restore is asked with POST; its body is a snapshot");
@@ -98,12 +101,6 @@ export function addSnapshots(
   };
   for (const name of ["snapshot", "snap"]) app.get(`${commandUrl}/${name}`, snapshot);
   for (const name of ["restore", "rest"]) app.all(`${commandUrl}/${name}`, restore);
-}
-
-function refusalOf(command: string, permit: Verdict): Response | undefined {
-  if (permit === "granted") return undefined;
-  const [error, status] = PERMIT_ERRORS[permit];
-  return answer(status, command, error);
 }
 
 function answer(

@@ -1,10 +1,14 @@
 /** Who may use which route: every route of the admin port, with each kind of credentials, on each kind of server. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type Acl, connect, digestId } from "@rookery/client";
+import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
 import { type RunningServer, type ServerOptions, STATE_TABLES, startServer } from "@rookery/server";
 import { SILENT } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { makeApp } from "../src/app.ts";
 import { ROOKERY_COMMANDS } from "../src/commands/rookery.ts";
 import { ZOOKEEPER_COMMANDS } from "../src/commands/zookeeper.ts";
@@ -44,24 +48,30 @@ const CALLERS = {
 type Caller = keyof typeof CALLERS;
 
 type Scope = "maintenance" | "control" | "data";
-/** `open` routes need no credentials. `acl` routes follow a znode's ACL. The others are for operators. */
-type Kind = "open" | "acl" | Scope;
+/**
+ * `open` routes need no credentials. `paths` routes need only what the client ports demand, and `acl` routes also follow
+ * a znode's ACL. The others are for operators.
+ */
+type Kind = "open" | "paths" | "acl" | Scope;
 type Route = readonly [kind: Kind, request?: { readonly query?: string; readonly body?: object }];
 
 const LIMITS = { body: { target: "server", limits: { maxCnxns: 1000 } } };
 const OPEN_COMMANDS =
-  "configuration connections dirs dump environment get_trace_mask hash initial_configuration is_read_only last_snapshot leader monitor " +
-  "observers ruok server_stats stats system_properties voting_view watches watches_by_path watch_summary zabstate sessions hot_paths " +
-  "slow_requests largest_znodes limits cluster connection_stat_reset observer_connection_stat_reset stat_reset set_trace_mask";
+  "configuration connections dirs environment get_trace_mask hash initial_configuration is_read_only last_snapshot leader monitor " +
+  "observers ruok server_stats stats system_properties voting_view watch_summary zabstate " +
+  "cluster connection_stat_reset observer_connection_stat_reset stat_reset set_trace_mask";
+const PATH_COMMANDS = "dump watches watches_by_path sessions hot_paths slow_requests largest_znodes limits";
 const OPEN_PATHS = "/ /metrics /livez /readyz /commands /commands/ /console/assets/:name";
-const OPEN_VIEWS = "state load top sessions session capacity limits";
-const open = (method: string, prefix: string, names: string) =>
-  Object.fromEntries(names.split(" ").map((name): [string, Route] => [`${method} ${prefix}${name}`, ["open"]]));
+const OPEN_VIEWS = "state load sessions capacity login";
+const open = (method: string, prefix: string, names: string, kind: Kind = "open") =>
+  Object.fromEntries(names.split(" ").map((name): [string, Route] => [`${method} ${prefix}${name}`, [kind]]));
 
 const ROUTES: Readonly<Record<string, Route>> = {
   ...open("GET", "", OPEN_PATHS),
   ...open("GET", "/commands/", OPEN_COMMANDS),
   ...open("GET", `${API}/`, OPEN_VIEWS),
+  ...open("GET", "/commands/", PATH_COMMANDS, "paths"),
+  ...open("GET", `${API}/`, "top session limits", "paths"),
   ...open("OPTIONS", "", "/ /metrics /livez /readyz /commands /commands/*"),
   // It is refused as soon as an ensemble exists, and with it any ACL.
   "POST /commands/bootstrap": ["open"],
@@ -85,12 +95,11 @@ const ROUTES: Readonly<Record<string, Route>> = {
   [`GET ${API}/znode`]: ["acl", { query: "path=/app/child" }],
   [`GET ${API}/children`]: ["acl", { query: "path=/app" }],
   [`GET ${API}/live`]: ["acl", { query: "path=/app" }],
-  [`POST ${API}/versions`]: ["acl", { body: { paths: ["/app/child"] } }],
   // Each of these conflicts with what is there, so that an admitted request changes nothing.
-  [`POST ${API}/set`]: ["acl", { body: { path: "/app", version: 9, data: TEXT } }],
+  [`POST ${API}/set`]: ["acl", { body: { path: "/app", czxid: "1", version: 9, data: TEXT } }],
   [`POST ${API}/create`]: ["acl", { body: { path: "/app/child", kind: "persistent", data: TEXT } }],
-  [`POST ${API}/delete`]: ["acl", { body: { path: "/app/child", version: 9 } }],
-  [`POST ${API}/acl`]: ["acl", { body: { path: "/app", aversion: 9, acl: [world(31)] } }],
+  [`POST ${API}/delete`]: ["acl", { body: { path: "/app/child", czxid: "1", version: 9 } }],
+  [`POST ${API}/acl`]: ["acl", { body: { path: "/app", czxid: "1", aversion: 9, acl: [world(31)] } }],
 };
 
 interface SetUp {
@@ -172,10 +181,11 @@ const SET_UPS: Readonly<Record<string, SetUp>> = {
 
 async function start({ server: options, root, rootBy, app = [user("app:own")] }: Omit<SetUp, "admits">) {
   const engine = openMemoryEngine({ tables: STATE_TABLES });
-  const server = await startServer(engine, { clientPort: 0, clientPortAddress: "127.0.0.1", ...options }, SILENT);
+  const server = await startServer(engine, { clientPort: 0, clientPortAddress: "0.0.0.0", ...options }, SILENT);
   onTestFinished(() => server.stop());
   const auth = [{ scheme: "digest", credentials: "app:own" }];
-  const client = await connect(`127.0.0.1:${server.address.port}`, { auth });
+  const sasl = options?.enforceAuthSchemes?.includes("sasl") ? { sasl: { user: "ann", password: "secret" } } : {};
+  const client = await connect(`127.0.0.1:${server.address.port}`, { auth, ...sasl });
   onTestFinished(() => client.close());
   await client.create("/app", SECRET);
   await client.create("/app/child", SECRET, { acl: app });
@@ -233,6 +243,13 @@ async function textOf(response: Response): Promise<string> {
   return "";
 }
 
+/** A request that changes /app. */
+function setOf({ admin }: RunningServer): Route[1] {
+  return {
+    body: { path: "/app", czxid: admin.console.content("/app")?.stat.czxid.toString(16), version: 0, data: TEXT },
+  };
+}
+
 const isRefused = ({ status }: Response) => status === 401 || status === 403;
 const routesOf = (...kinds: Kind[]) => Object.entries(ROUTES).filter(([, [kind]]) => kinds.includes(kind));
 
@@ -272,11 +289,14 @@ describe.each(Object.entries(SET_UPS))("a server with %s", (_, setUp) => {
     const wrong: string[] = [];
     for (const [caller, credentials] of Object.entries<Credentials>(CALLERS)) {
       const { send } = await visit(server, credentials, setUp.admin);
-      const isAdmitted = caller === "owner" || (caller === "super" && setUp.server?.superDigest !== undefined);
+      const hasPassword = caller === "owner" || (caller === "super" && setUp.server?.superDigest !== undefined);
+      const hasCertificate = caller === "super certificate" && setUp.server?.x509SuperUser !== undefined;
       for (const [route, [, request]] of routesOf("acl")) {
+        // A change needs a login too.
+        const isAdmitted = hasPassword || (hasCertificate && route.startsWith("GET"));
         const response = await send(route, request);
         const text = await textOf(response);
-        const isHidden = isRefused(response) || text === '{"versions":[null]}';
+        const isHidden = isRefused(response);
         if (isHidden === isAdmitted || (!isAdmitted && text.includes(SECRET)))
           wrong.push(`${caller}: ${route}: ${text}`);
       }
@@ -288,12 +308,85 @@ describe.each(Object.entries(SET_UPS))("a server with %s", (_, setUp) => {
 it("the open routes need no credentials, and show neither data nor digests", async () => {
   const { server } = await start({ server: SUPER });
   const { send } = await visit(server, {});
-  for (const [route, [, request]] of routesOf("open")) {
+  for (const [route, [, request]] of routesOf("open", "paths")) {
     const response = await send(route, request);
     const text = await textOf(response);
     const leaked = [SECRET, SUPER.superDigest, digestId("app:own")].filter((secret) => text.includes(secret));
     expect({ route, isRefused: isRefused(response), leaked }).toEqual({ route, isRefused: false, leaked: [] });
   }
+});
+
+describe("the admin port admits nobody to the tree whom the client ports would refuse", () => {
+  const directory = mkdtempSync(join(tmpdir(), "rookery-access-"));
+  afterAll(() => rmSync(directory, { recursive: true }));
+  const validity = { from: new Date(Date.now() - 86_400_000), to: new Date(Date.now() + 86_400_000) };
+  const authority = createAuthority({ commonName: "CA", ...validity });
+  const { cert, key } = pemPair(issue(authority, { commonName: "server", ...validity }));
+  const tls = { keyStore: join(directory, "server.pem"), trustStore: join(directory, "ca.pem") };
+  writeFileSync(tls.keyStore, cert + key);
+  writeFileSync(tls.trustStore, toPem(authority.certificate));
+  const LOOPBACK = { clientPortAddress: "127.0.0.1" };
+  const CHART = { ...LOOPBACK, secureClientPort: 0, secureClientPortAddress: "0.0.0.0", tls };
+  const SASL = { sasl: { users: new Map([["ann", "secret"]]) }, enforceAuthSchemes: ["sasl"] };
+  const VISITORS = {
+    stranger: CALLERS.invented,
+    local: { ...CALLERS.invented, address: "127.0.0.1" },
+    certificate: { ...CALLERS.invented, subject: "CN=ann" },
+    sasl: { authorization: "digest ann:secret" },
+    "wrong sasl": { authorization: "digest ann:wrong" },
+    super: CALLERS.super,
+  };
+  const EVERYBODY = Object.keys(VISITORS);
+  const TREE_ROUTES = [
+    ...routesOf("paths", "acl", "data"),
+    ...routesOf("control").filter(([route]) => /limits|end.session/.test(route)),
+  ];
+
+  it.each<[string, Partial<ServerOptions>, readonly string[]]>([
+    ["the chart's settings for TLS", CHART, ["local", "certificate", "super"]],
+    ["a client port on the loopback address", LOOPBACK, ["local", "super"]],
+    ["both ports on the loopback address", { ...LOOPBACK, secureClientPort: 0, tls }, ["local", "super"]],
+    ["a secure port that stays closed", { ...CHART, tls: {} }, ["local", "super"]],
+    ["certificates for addresses", { ...CHART, tls: { ...tls, checkClientHostNames: true } }, ["local", "super"]],
+    ["optional certificates", { ...CHART, tls: { ...tls, clientAuth: "want" } }, EVERYBODY],
+    ["an open plaintext port beside TLS", { secureClientPort: 0, tls }, EVERYBODY],
+    ["port unification", { clientPortUnification: true, tls }, EVERYBODY],
+    ["required SASL", SASL, ["sasl", "super"]],
+    ["required SASL and certificates", { ...CHART, ...SASL }, ["super"]],
+    [
+      "port unification and required SASL or x509",
+      { ...SASL, clientPortUnification: true, tls, enforceAuthSchemes: ["sasl", "x509"] },
+      ["certificate", "sasl", "super"],
+    ],
+  ])("with %s", async (_, options, admitted) => {
+    const { server } = await start({ server: { ...SUPER, ...options }, app: [world(31)] });
+    const wrong: string[] = [];
+    for (const [name, credentials] of Object.entries<Credentials>(VISITORS)) {
+      // With this option, only the client ports keep anybody out.
+      const { send } = await visit(server, credentials, { trustOpenRoot: true });
+      for (const [route, [, request]] of TREE_ROUTES) {
+        const response = await send(route, request);
+        const text = await textOf(response);
+        if (admitted.includes(name) ? isRefused(response) : !(isRefused(response) && text.includes("To get in")))
+          wrong.push(`${name}: ${route}: ${response.status}`);
+      }
+    }
+    const { send } = await visit(server, {});
+    for (const [route, [, request]] of routesOf("open")) {
+      const response = await send(route, request);
+      if (isRefused(response) || (!route.endsWith("/metrics") && (await textOf(response)).includes("/app")))
+        wrong.push(route);
+    }
+    expect(wrong).toEqual([]);
+  });
+
+  it("counts wrong SASL passwords among the guesses", async () => {
+    const { server } = await start({ server: SASL });
+    const { send } = await visit(server, VISITORS["wrong sasl"]);
+    const statuses = new Set<number>();
+    for (let n = 0; n < 61; n++) statuses.add((await send("GET /commands/dump")).status);
+    expect([...statuses]).toEqual([403, 429]);
+  });
 });
 
 describe("an invented password", () => {
@@ -348,7 +441,7 @@ describe("an invented password", () => {
     [200, [world(31)]],
   ])("gets %i when it claims the root in the console, and /app has %j", async (status, app) => {
     const { send } = await visit((await start({ app })).server, CALLERS.invented);
-    const body = { path: "/", aversion: 0, acl: [user("nobody:invented")] };
+    const body = { path: "/", czxid: "0", aversion: 0, acl: [user("nobody:invented")] };
     expect((await send(`POST ${API}/acl`, { body })).status).toBe(status);
   });
 
@@ -359,7 +452,7 @@ describe("an invented password", () => {
   ])("changes an open znode as on a client port at %s, from %s: %i", async (clientPortAddress, address, status) => {
     const { server } = await start({ server: { ...SUPER, clientPortAddress }, app: [world(31)] });
     const { send } = await visit(server, { ...CALLERS.invented, address });
-    expect((await send(`POST ${API}/set`, { body: { path: "/app", version: 0, data: TEXT } })).status).toBe(status);
+    expect((await send(`POST ${API}/set`, setOf(server))).status).toBe(status);
   });
 });
 
@@ -381,11 +474,11 @@ describe.each([
     ["the connection", { address }, {}],
     ["a trusted proxy", { address: "127.0.0.1", forwardedFor: address }, { behindProxy: true }],
   ])("for compaction and for open znodes, when %s gives the address", async (_, from, options) => {
-    const { server } = await start({ server: SUPER, app: [world(31)] });
+    const { server } = await start({ server: { ...SUPER, clientPortAddress: "127.0.0.1" }, app: [world(31)] });
     const command = await visit(server, { ...from, authorization: "ip" }, options);
     const console = await visit(server, { ...CALLERS.invented, ...from }, options);
     const compacted = await command.send("POST /commands/compact");
-    const changed = await console.send(`POST ${API}/set`, { body: { path: "/app", version: 0, data: TEXT } });
+    const changed = await console.send(`POST ${API}/set`, setOf(server));
     expect([isRefused(compacted), isRefused(changed)]).toEqual([!isLocal, !isLocal]);
   });
 });
@@ -425,7 +518,7 @@ describe("the console", () => {
     [REMOTE, 403],
     ["127.0.0.1", 200],
   ])("takes a visitor from %s behind a trusted proxy for that address: %i", async (forwardedFor, status) => {
-    const { server } = await start({ server: SUPER, app: [ONLY_LOCAL] });
+    const { server } = await start({ server: { ...SUPER, clientPortAddress: "127.0.0.1" }, app: [ONLY_LOCAL] });
     const { send } = await visit(
       server,
       { ...CALLERS.invented, address: "127.0.0.1", forwardedFor },

@@ -26,12 +26,16 @@ export type {
   SlowRequestFacts,
 } from "./report/admin-port.ts";
 export type {
+  Admission,
   ConsolePort,
   Identities,
   MemberSample,
+  Visitor,
   WatcherFacts,
+  ZnodeContent,
   ZnodeFacts,
 } from "./report/console-port.ts";
+export type { ConsoleChange, ConsoleUser, ConsoleWatcher, SeenZnode } from "./report/console-sessions.ts";
 export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";
 export type { Counted, Metric, Quantiles } from "./report/metrics.ts";

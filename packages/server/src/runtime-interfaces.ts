@@ -35,6 +35,8 @@ export interface Transport {
   readonly port: number;
   /** The identities that the connection itself authenticates, for example with a certificate. */
   readonly identities?: readonly Identity[] | undefined;
+  /** The admin port has admitted its user, so `enforce.auth.schemes` is not checked again. */
+  readonly isAdmitted?: boolean;
   /** Whether sent data is encrypted. Undefined means false. */
   readonly secure?: boolean;
   /**

@@ -145,6 +145,7 @@ export async function startServerOn(
     closeListener = () => listener.close();
     const bound = await listener.listen(full.ensemble === undefined ? 1 : listenAttempts(full.ensemble));
     report.clientPort = bound.plain?.port ?? -1;
+    report.clientHosts = { plain: bound.plain?.address, secure: bound.secure?.address };
     report.outstandingHandshakes = () => listener.outstandingHandshakes;
     report.certificateExpiryMs = () => identity?.expiryMs ?? Number.POSITIVE_INFINITY;
     report.certificateRenewalMs = () => identity?.renewalMs ?? Number.POSITIVE_INFINITY;

@@ -1,5 +1,6 @@
 /** The form of a command of the admin port. */
-import type { AdminPort, AdminScope } from "@rookery/server";
+import type { AdminPort } from "@rookery/server";
+import type { Access } from "../authentication.ts";
 import type { JsonObject } from "../json.ts";
 import type { AdminOptions } from "../options.ts";
 
@@ -25,14 +26,12 @@ export class Refusal {
   }
 }
 
-export interface Command {
+export interface Command extends Access {
   /** The primary name, then its aliases. */
   readonly names: readonly [string, ...string[]];
   readonly method: "GET" | "POST";
   /** Whether the command is answered only while clients are served. */
   readonly whileServing: boolean;
-  /** The scope of access that the command needs. Undefined if anybody may run it. */
-  readonly scope: AdminScope | undefined;
   /** Whether a GET of this command has side effects. A page of another origin must not be able to trigger it. */
   readonly changes: boolean;
   readonly run: (asked: Asked) => Answer | Promise<Answer>;
@@ -40,5 +39,10 @@ export interface Command {
 
 /** A read-only command that is answered while clients are served. */
 export function queryCommand(names: Command["names"], run: Command["run"]): Command {
-  return { names, method: "GET", whileServing: true, scope: undefined, changes: false, run };
+  return { names, method: "GET", whileServing: true, scope: undefined, usesTree: false, changes: false, run };
+}
+
+/** A read-only command whose answer names znodes, or holds their data. */
+export function treeQuery(names: Command["names"], run: Command["run"]): Command {
+  return { ...queryCommand(names, run), usesTree: true };
 }

@@ -7,18 +7,18 @@ import { LimitsError } from "@rookery/server/internal";
 import { type JsonObject, List } from "../json.ts";
 import { stepsInSlices } from "../time-slices.ts";
 import { addressText } from "./addresses.ts";
-import { type Answer, type Asked, type Command, queryCommand, Refusal } from "./command.ts";
+import { type Answer, type Asked, type Command, queryCommand, Refusal, treeQuery } from "./command.ts";
 
 export const ROOKERY_COMMANDS: readonly Command[] = [
-  queryCommand(["sessions"], sessions),
-  queryCommand(["hot_paths"], hotPaths),
-  queryCommand(["slow_requests"], slowRequests),
-  queryCommand(["largest_znodes"], largestZnodes),
-  queryCommand(["limits"], ({ port }) => ({ limits: port.limits() })),
-  changing(["set_limits"], setLimits),
+  treeQuery(["sessions"], sessions),
+  treeQuery(["hot_paths"], hotPaths),
+  treeQuery(["slow_requests"], slowRequests),
+  treeQuery(["largest_znodes"], largestZnodes),
+  treeQuery(["limits"], ({ port }) => ({ limits: port.limits() })),
+  { ...changing(["set_limits"], setLimits), usesTree: true },
   // ZooKeeper 3.10 has the same names.
   changing(["shed_connections", "shed"], shedConnections),
-  changing(["end_session"], endSession),
+  { ...changing(["end_session"], endSession), usesTree: true },
   changing(["close_connection"], closeConnection),
   changing(["transfer_leadership"], transferLeadership),
   { ...changing(["compact"], compact), scope: "maintenance" },
@@ -29,7 +29,7 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
 
 /** A command for operators only. */
 function changing(names: Command["names"], run: Command["run"]): Command {
-  return { names, method: "POST", whileServing: true, scope: "control", changes: true, run };
+  return { names, method: "POST", whileServing: true, scope: "control", usesTree: false, changes: true, run };
 }
 
 /**

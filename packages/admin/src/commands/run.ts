@@ -2,8 +2,7 @@
  * Finds a command by its name and answers it by ZooKeeper's rules: the answer's `error` says what is wrong, mostly with
  * status 200.
  */
-import type { AdminScope } from "@rookery/server";
-import { UNVERIFIED, type Verdict } from "../authentication.ts";
+import type { Access, Rejection } from "../authentication.ts";
 import { type Json, type JsonObject, Pairs } from "../json.ts";
 import { type Asked, type Command, Refusal } from "./command.ts";
 
@@ -18,8 +17,8 @@ export interface Answered {
 export interface Call extends Asked {
   readonly method: string;
   readonly name: string;
-  /** Whether the caller is an operator. Called only if the command has a scope. */
-  readonly permit: (scope: AdminScope) => Verdict;
+  /** Undefined if the caller has this access. */
+  readonly rejection: (access: Access) => Rejection | undefined;
 }
 
 export class Commands {
@@ -43,13 +42,8 @@ export class Commands {
     if (command === undefined) return refused(name, `Unknown command: ${name}`, 200);
     if (command.whileServing && !port.serving) return refused(name, NOT_SERVING, 200);
     const [primary] = command.names;
-    if (command.scope !== undefined) {
-      const permit = call.permit(command.scope);
-      if (permit !== "granted") {
-        const [error, status] = PERMIT_ERRORS[permit];
-        return refused(primary, error, status);
-      }
-    }
+    const rejection = call.rejection(command);
+    if (rejection !== undefined) return refused(primary, ...rejection);
     const method = call.method === "HEAD" && !command.changes ? "GET" : call.method;
     if (method !== command.method) return refused(primary, `${primary} is asked with ${command.method}`, 405);
     const answer = await command.run(call);
@@ -57,15 +51,6 @@ export class Commands {
     return { status: 200, json: new Pairs(withEnd(answer, primary)) };
   }
 }
-
-/** Source of the first three: ZooKeeper 3.9.5. */
-export const PERMIT_ERRORS = {
-  missing: ["Auth info is missing for the command", 401],
-  unknown: ["Not authenticated", 401],
-  denied: ["Not authorized", 403],
-  unverified: [UNVERIFIED, 403],
-  "too many": ["Too many wrong credentials: try again in a minute", 429],
-} as const;
 
 function refused(command: string, error: string, status: number): Answered {
   return { status, json: { command, error } };

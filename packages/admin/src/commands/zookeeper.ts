@@ -6,14 +6,14 @@ import type { AdminPort, ConfigurationFacts, ConnectionFacts, LearnerFacts, Size
 import { valuesOf } from "@rookery/server/internal";
 import { Decimal, type Json, type JsonObject, jsonOf, List, Pairs } from "../json.ts";
 import { addressText, addressTexts, memberAt, multipleAddress } from "./addresses.ts";
-import { type Answer, type Asked, type Command, queryCommand, Refusal } from "./command.ts";
+import { type Answer, type Asked, type Command, queryCommand, Refusal, treeQuery } from "./command.ts";
 
 export const ZOOKEEPER_COMMANDS: readonly Command[] = [
   { ...queryCommand(["connection_stat_reset", "crst"], resetConnections), changes: true },
   queryCommand(["configuration", "conf", "config"], configuration),
   queryCommand(["connections", "cons"], ({ port }) => connections(port, connection)),
   queryCommand(["dirs"], dirs),
-  queryCommand(["dump"], dump),
+  treeQuery(["dump"], dump),
   { ...queryCommand(["environment", "env", "envi"], environment), whileServing: false },
   { ...queryCommand(["get_trace_mask", "gtmk"], ({ port }) => ({ tracemask: port.traceMask })), whileServing: false },
   queryCommand(["hash"], hash),
@@ -34,8 +34,8 @@ export const ZOOKEEPER_COMMANDS: readonly Command[] = [
   queryCommand(["stats", "stat"], ({ port }) => ({ ...serverStats(port), ...connections(port, briefConnection) })),
   { ...queryCommand(["system_properties", "sysp"], systemProperties), whileServing: false },
   queryCommand(["voting_view"], votingView),
-  queryCommand(["watches", "wchc"], watches),
-  queryCommand(["watches_by_path", "wchp"], watchesByPath),
+  treeQuery(["watches", "wchc"], watches),
+  treeQuery(["watches_by_path", "wchp"], watchesByPath),
   queryCommand(["watch_summary", "wchs"], watchSummary),
   { ...queryCommand(["zabstate"], zabState), whileServing: false },
 ];

@@ -2,15 +2,16 @@
  * Adds routes to the console's API, each kind with its own access rule. It also finds out who a request's visitor is,
  * and keeps that visitor's login in a cookie.
  */
-import type { AdminPort, AdminScope } from "@rookery/server";
+import type { AdminPort, AdminScope, Admission } from "@rookery/server";
 import type { Context, Hono } from "hono";
 import { getCookie } from "hono/cookie";
-import type { Authentication } from "../authentication.ts";
+import type { Access, Authentication } from "../authentication.ts";
 import { callerAddress } from "../caller-address.ts";
+import { subjectOf } from "../http.ts";
 import type { AdminOptions } from "../options.ts";
 import type { AdminEnv, Attached } from "../route-context.ts";
 import { CONSOLE_HEADER } from "./api.ts";
-import { type DemandOperator, operatorCheck } from "./authorization.ts";
+import { type DemandOperator, demandPassword, operatorCheck } from "./authorization.ts";
 import { notServing, Refused, refusalOf } from "./refusal.ts";
 import type { TreeVisit } from "./tree.ts";
 import type { Visitor, Visitors } from "./visitors.ts";
@@ -20,9 +21,6 @@ const API = "/console/api";
 const BODY_MAX = 8 << 20;
 /** The longest body for a visitor without a login, in bytes. */
 const SMALL_BODY_MAX = 256 << 10;
-/** Refusal for a server that takes clients with TLS only, since the console has no certificate of its own. */
-const NEEDS_TLS =
-  "This server takes clients with TLS alone, so its console cannot read or change data. With a clientPort on 127.0.0.1 it can.";
 
 interface RouterParts {
   readonly app: Hono<AdminEnv>;
@@ -39,6 +37,14 @@ export class ApiRouter {
   /** Adds a read-only route, which answers with JSON or a refusal. */
   get(name: string, answer: (context: Context<AdminEnv>) => unknown): void {
     this.parts.app.get(`${API}/${name}`, (context) => answered(context, () => answer(context)));
+  }
+
+  /** Adds a read-only route whose answer names znodes, or holds their data. */
+  getAdmitted(name: string, answer: (context: Context<AdminEnv>) => unknown): void {
+    this.get(name, (context) => {
+      this.admit(context, this.serving());
+      return answer(context);
+    });
   }
 
   /** Adds a read-only route, which answers with a response of its own or a refusal. */
@@ -63,17 +69,22 @@ export class ApiRouter {
   /** Adds a route that changes the tree, for visitors with a login. */
   change(name: string, answer: (visit: TreeVisit, body: unknown) => unknown): void {
     this.post(name, (context, body) => {
-      const visitor = this.visitorOf(context);
-      if (visitor.user === undefined) throw new Refused("login", "This requires authentication.");
-      return answer(this.visitOf(context, visitor), body);
+      const visit = this.visitOf(context);
+      if (this.visitorOf(context).user === undefined) throw new Refused("login", "This requires authentication.");
+      return answer(visit, body);
     });
   }
 
   /** Adds a route for operators only. */
-  operate(name: string, scope: AdminScope, answer: (port: AdminPort, body: unknown) => unknown): void {
+  operate(
+    name: string,
+    { scope, usesTree }: Access & { readonly scope: AdminScope },
+    answer: (port: AdminPort, body: unknown) => unknown,
+  ): void {
     this.post(name, (context, body) => {
       const admin = this.serving();
-      this.operatorCheckOf(context, admin, this.visitorOf(context).credentials)(scope);
+      if (usesTree) this.admit(context, admin);
+      this.operatorCheckOf(context, admin)(scope);
       return answer(admin, body);
     });
   }
@@ -92,35 +103,38 @@ export class ApiRouter {
   }
 
   /** The visitor's access to the tree. */
-  visitOf(context: Context<AdminEnv>, visitor = this.visitorOf(context)): TreeVisit {
-    const { options, authentication, visitors, nowMs } = this.parts;
+  visitOf(context: Context<AdminEnv>): TreeVisit {
     const admin = this.serving();
+    const user = this.admit(context, admin);
     if (!admin.serving) throw notServing(admin);
-    const from = callerAddress(context, options);
-    let identities = visitor.identities.get(from);
-    if (identities === undefined) {
-      identities = admin.console.identities(visitor.credentials, from);
-      if (visitor.identities.size >= 100) visitor.identities.clear();
-      visitor.identities.set(from, identities);
-    }
-    const client = () => {
-      const { clientAddress } = admin.console;
-      if (clientAddress === undefined) throw new Refused("not serving", NEEDS_TLS);
-      return visitors.client(visitor, clientAddress);
-    };
     return {
       port: admin.console,
-      client,
-      identities,
-      nowMs: nowMs(),
-      bypassesAuthentication: admin.console.bypassesAuthentication?.(from) === true,
-      demandOperator: operatorCheck(authentication, admin, visitor.credentials, from),
+      user,
+      nowMs: this.parts.nowMs(),
+      demandOperator: this.operatorCheckOf(context, admin),
     };
   }
 
-  operatorCheckOf(context: Context<AdminEnv>, admin: AdminPort, credentials: string | undefined): DemandOperator {
+  /** @throws {@link Refused} unless the server knows this `user:password`. */
+  demandPassword(context: Context<AdminEnv>, credentials: string): void {
     const { authentication, options } = this.parts;
-    return operatorCheck(authentication, admin, credentials, callerAddress(context, options));
+    demandPassword(authentication, this.serving(), credentials, callerAddress(context, options));
+  }
+
+  /** The limit on logins bounds the passwords that are tried here. */
+  private admit(context: Context<AdminEnv>, admin: AdminPort): Admission {
+    const admission = admin.console.admit({
+      address: callerAddress(context, this.parts.options),
+      subject: subjectOf(context.env.incoming.socket),
+      credentials: this.visitorOf(context).credentials,
+    });
+    if (admission.demand !== undefined) throw new Refused("not admitted", `${admission.demand}.`);
+    return admission;
+  }
+
+  private operatorCheckOf(context: Context<AdminEnv>, admin: AdminPort): DemandOperator {
+    const { authentication, options } = this.parts;
+    return operatorCheck(authentication, admin, this.visitorOf(context).credentials, callerAddress(context, options));
   }
 }
 

@@ -7,9 +7,20 @@
 /** The body of every refusal. `error` is a human-readable sentence. */
 export interface Refusal {
   readonly error: string;
-  readonly code: "not serving" | "login" | "denied" | "missing" | "conflict" | "bad request" | "too much" | "failed";
-  /** For a conflict: the znode as it is now; undefined if it is gone. */
-  readonly current?: ZnodeData | undefined;
+  /** `not admitted`: the client ports would refuse this visitor. `unconfirmed`: the change needs `isConfirmed`. */
+  readonly code:
+    | "not serving"
+    | "login"
+    | "not admitted"
+    | "denied"
+    | "missing"
+    | "conflict"
+    | "unconfirmed"
+    | "bad request"
+    | "too much"
+    | "failed";
+  /** For a conflict: the znode as it is now; undefined if it is gone, or hidden from the visitor. */
+  readonly current?: ZnodeState | undefined;
   /** For a server that does not serve: true if that is intended, and not a fault. */
   readonly isWell?: boolean | undefined;
 }
@@ -21,7 +32,6 @@ export interface StateAnswer {
   readonly now: number;
   /** The server that answers. */
   readonly self: number;
-  readonly user: string | undefined;
   readonly servers: readonly ServerState[];
   /** Why this server does not serve clients, in whole sentences. Undefined while it does. */
   readonly why?: string | undefined;
@@ -73,6 +83,8 @@ export interface ServerMetrics {
   readonly freeBytes: number | undefined;
   readonly connections: number;
   readonly startedAt: number | undefined;
+  /** Since when the server leads, by its own report. */
+  readonly leadsSince: number | undefined;
   readonly version: string;
   /** Why the server is unhealthy. */
   readonly unfit: string | undefined;
@@ -183,14 +195,13 @@ export interface ZnodeRow {
   readonly bytes: number;
   readonly children: number;
   readonly version: number;
-  readonly cversion: number;
 }
 
 /** `GET children?path=&after=` or `&from=` */
 export interface ChildrenAnswer {
   readonly path: string;
-  readonly total: number;
-  readonly cversion: number;
+  /** The znode whose children these are. */
+  readonly parent: ZnodeRow;
   readonly children: readonly ZnodeRow[];
   /** The value of `after=` for the next page. Undefined on the last page. */
   readonly next: string | undefined;
@@ -202,9 +213,12 @@ export interface Bytes {
   readonly value: string;
 }
 
-export interface ZnodeData {
-  readonly data: Bytes;
+export interface ZnodeState {
   readonly stat: StatFacts;
+  /** Undefined if the ACL does not let this visitor read the data. */
+  readonly data: Bytes | undefined;
+  /** Digests are hidden unless the visitor may change the ACL. */
+  readonly acl: readonly AclEntry[];
 }
 
 export interface StatFacts {
@@ -228,15 +242,11 @@ export interface AclEntry {
 }
 
 /** `GET znode?path=` */
-export interface ZnodeAnswer {
+export interface ZnodeAnswer extends ZnodeState {
   readonly now: number;
   readonly path: string;
   readonly kind: ZnodeKind;
   readonly ttlMs: number | undefined;
-  readonly stat: StatFacts;
-  /** Undefined if the ACL does not let this visitor read the data. */
-  readonly data: Bytes | undefined;
-  readonly acl: readonly AclEntry[] | undefined;
   readonly meaning: Meaning | undefined;
   /** The clients of this server that a change would notify; at most {@link WATCHERS_MAX}. */
   readonly watchers: readonly Watcher[];
@@ -275,30 +285,17 @@ export interface Contender {
 export const WATCHERS_MAX = 100;
 export const LINE_MAX = 100;
 
-/** `POST versions`: asks for the versions of several znodes, to find those that have changed. */
-export interface VersionsRequest {
-  readonly paths: readonly string[];
-}
-
-/** The answers in the order of the paths. A znode that does not exist has null. */
-export interface VersionsAnswer {
-  readonly versions: readonly (null | {
-    readonly version: number;
-    readonly cversion: number;
-    readonly aversion: number;
-    readonly children: number;
-  })[];
-}
-
-/** How many paths one {@link VersionsRequest} may name. */
-export const VERSIONS_MAX = 200;
-
 // ── Changes ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** `POST login` */
 export interface LoginRequest {
   readonly user: string;
   readonly password: string;
+}
+
+/** `GET login`, and the answer to `POST login` */
+export interface LoginAnswer {
+  readonly user: string | undefined;
 }
 
 /** `POST create` */
@@ -310,31 +307,34 @@ export interface CreateRequest {
   readonly ttlMs?: number | undefined;
 }
 
-/** `POST set` */
-export interface SetRequest {
+/** The znode that the visitor saw. A change applies to no other znode, and to no other version. */
+export interface Seen {
   readonly path: string;
+  readonly czxid: string;
+}
+
+/** `POST set` */
+export interface SetRequest extends Seen {
   readonly data: Bytes;
-  /** The version that the visitor saw. */
   readonly version: number;
 }
 
 /** `POST delete`: deletes a znode without children. */
-export interface DeleteRequest {
-  readonly path: string;
+export interface DeleteRequest extends Seen {
   readonly version: number;
 }
 
 /** `POST acl` */
-export interface AclRequest {
-  readonly path: string;
+export interface AclRequest extends Seen {
   readonly acl: readonly AclEntry[];
   readonly aversion: number;
+  /** The visitor has read the warning about this ACL, and wants it. */
+  readonly isConfirmed: boolean;
 }
 
 /** The answer to each change. */
 export interface ChangedAnswer {
   readonly path: string;
-  readonly stat: StatFacts | undefined;
 }
 
 /** `POST end-session` */
@@ -375,6 +375,8 @@ export interface SessionsAnswer {
   /** The sessions that match, at most {@link SESSIONS_MAX}. Those of this server come first. */
   readonly sessions: readonly SessionRow[];
   readonly found: number;
+  /** The other servers that may have clients. Only they know those addresses, so a search does not cover them. */
+  readonly unsearched: readonly { readonly id: number; readonly host: string }[];
 }
 
 export interface SessionRow {

@@ -1,6 +1,6 @@
 /** Decides which of the console's actions a visitor may take as an operator, by the rule of the admin commands. */
 import type { AdminPort, AdminScope } from "@rookery/server";
-import { type Authentication, UNVERIFIED } from "../authentication.ts";
+import { type Authentication, UNVERIFIED, type Verdict } from "../authentication.ts";
 import { Refused } from "./refusal.ts";
 
 /** Throws unless the visitor is an operator for this scope. */
@@ -15,15 +15,27 @@ export function operatorCheck(
 ): DemandOperator {
   return (scope) => {
     if (credentials === undefined) throw new Refused("login", "This requires authentication.");
-    const verdict = authentication.permitDigest(port, credentials, address, scope);
-    if (verdict === "granted") return;
-    if (verdict === "too many") throw new Refused("too much", "Too many wrong credentials. Try again in a minute.");
-    if (verdict === "unverified") throw new Refused("denied", `${UNVERIFIED}.`);
-    throw new Refused(
-      "denied",
-      verdict === "unknown"
-        ? "This is not the password of super, or super is not set up here."
-        : "This requires credentials with all permissions on the root (cdrwa in the ACL of /).",
-    );
+    demandGranted(authentication.permitDigest(port, credentials, address, scope));
   };
+}
+
+export function demandPassword(
+  authentication: Authentication,
+  port: AdminPort,
+  credentials: string,
+  address: string,
+): void {
+  demandGranted(authentication.verify(port, credentials, address));
+}
+
+function demandGranted(verdict: Verdict): void {
+  if (verdict === "granted") return;
+  if (verdict === "too many") throw new Refused("too much", "Too many wrong credentials. Try again in a minute.");
+  if (verdict === "unverified") throw new Refused("denied", `${UNVERIFIED}.`);
+  throw new Refused(
+    "denied",
+    verdict === "unknown"
+      ? "This is not the password of super, or super is not set up here."
+      : "This requires credentials with all permissions on the root (cdrwa in the ACL of /).",
+  );
 }

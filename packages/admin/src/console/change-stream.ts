@@ -2,8 +2,8 @@
  * Streams the changes below a znode as server-sent events. Changes that come faster than the page reads are dropped,
  * and an event reports the gap.
  */
-import type { Client, WatchEvent } from "@rookery/client";
 import type { LiveEvent } from "./api.ts";
+import type { TreeVisit } from "./tree.ts";
 
 /** Events within this many milliseconds are sent together, up to this number. */
 const BATCH_MS = 250;
@@ -13,14 +13,11 @@ const BATCH_MAX = 200;
  */
 const KEEP_ALIVE_MS = 10_000;
 
-/**
- * A stream that ends when its reader goes, or when the session with the server ends.
- * @param isVisible - Whether the visitor may learn of a znode. It throws while the tree cannot be read.
- */
+/** A stream that ends when its reader goes, when the login ends, or when the session with the server does. */
 export async function liveEvents(
-  client: Client,
+  { port, user }: TreeVisit,
   path: string,
-  isVisible: (path: string) => boolean,
+  login: AbortSignal,
   nowMs: () => number,
   onEnd: () => void,
 ): Promise<ReadableStream<Uint8Array>> {
@@ -39,27 +36,15 @@ export async function liveEvents(
     if ((controller?.desiredSize ?? 0) > -64) send(`data: ${JSON.stringify(batch)}\n\n`);
     batch = [];
   };
-  let watch: { close(): Promise<unknown> } | undefined;
-  watch = await client.watch(path, {
-    recursive: true,
-    onEvent(event) {
-      if (event.type === "gap" && event.reason === "closed") return end();
-      const shown = shownOf(event);
-      if (shown === undefined) return;
+  const unwatch = await port.watch(user, path, {
+    changed(type, changed) {
       const last = batch.at(-1);
-      if (batch.length < BATCH_MAX) batch.push({ at: nowMs(), ...shown });
+      if (batch.length < BATCH_MAX) batch.push({ at: nowMs(), type, path: changed });
       else if (last?.type !== "missed") batch[batch.length - 1] = { at: nowMs(), type: "missed", path };
       flushing ??= setTimeout(flush, BATCH_MS);
     },
+    ended: end,
   });
-  function shownOf({ type, path: changed }: WatchEvent): Omit<LiveEvent, "at"> | undefined {
-    if (type === "gap") return { type: "missed", path: changed };
-    try {
-      return isVisible(changed) ? { type: type === "childrenChanged" ? "changed" : type, path: changed } : undefined;
-    } catch {
-      return { type: "missed", path };
-    }
-  }
   function end(): void {
     if (isOver) return;
     isOver = true;
@@ -70,11 +55,13 @@ export async function liveEvents(
     } catch {
       // The reader has gone already.
     }
-    watch?.close().catch(() => {});
+    login.removeEventListener("abort", end);
+    unwatch();
     onEnd();
   }
-  // The stream may have ended while the watch was being set.
-  if (isOver) await watch.close().catch(() => {});
+  login.addEventListener("abort", end);
+  // The login may have ended while the watch was being set.
+  if (login.aborted) end();
   return new ReadableStream<Uint8Array>({
     start(given) {
       controller = given;

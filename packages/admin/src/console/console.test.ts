@@ -1,5 +1,5 @@
 import { digestId } from "@rookery/client";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { type Reply, type Running, run } from "../../test/running.ts";
 import { CONSOLE_HEADER } from "./api.ts";
 
@@ -18,6 +18,11 @@ async function loggedIn(running: Running, user = "ann", password = "secret"): Pr
   return cookie.split(";", 1)[0] as string;
 }
 
+/** The znode's identity, as the page sends it. */
+function seen({ server }: Running, path: string) {
+  return { path, czxid: server.admin.console.content(path)?.stat.czxid.toString(16) };
+}
+
 const text = (value: string) => ({ form: "text", value });
 
 describe("the console's API", () => {
@@ -25,7 +30,7 @@ describe("the console's API", () => {
     const running = await run();
     const client = await running.connect();
     await client.create("/a", "1");
-    const change = { path: "/a", version: 0, data: text("2") };
+    const change = { ...seen(running, "/a"), version: 0, data: text("2") };
     const refused = await post(running, "set", change);
     expect([refused.status, JSON.parse(refused.text)]).toEqual([
       401,
@@ -69,14 +74,16 @@ describe("the console's API", () => {
     const client = await running.connect();
     await client.create("/a", "1");
     const cookie = await loggedIn(running);
-    expect((await post(running, "set", { path: "/a", version: 0, data: text("2") }, cookie)).status).toBe(200);
-    const late = await post(running, "set", { path: "/a", version: 0, data: text("3") }, cookie);
+    expect((await post(running, "set", { ...seen(running, "/a"), version: 0, data: text("2") }, cookie)).status).toBe(
+      200,
+    );
+    const late = await post(running, "set", { ...seen(running, "/a"), version: 0, data: text("3") }, cookie);
     expect(late.status).toBe(409);
     expect(JSON.parse(late.text)).toMatchObject({
       code: "conflict",
       current: { data: text("2"), stat: { version: 1 } },
     });
-    expect((await post(running, "delete", { path: "/a", version: 0 }, cookie)).status).toBe(409);
+    expect((await post(running, "delete", { ...seen(running, "/a"), version: 0 }, cookie)).status).toBe(409);
     expect((await client.get("/a")).data.toString()).toBe("2");
   });
 
@@ -86,7 +93,7 @@ describe("the console's API", () => {
     const cookie = await loggedIn(running);
     for (const route of ["set", "delete", "acl"]) {
       const statusWith = async (version: number) => {
-        const change = { path: "/a", version, aversion: version, data: text("2"), acl: ANN_ONLY };
+        const change = { ...seen(running, "/a"), version, aversion: version, data: text("2"), acl: ANN_ONLY };
         return (await post(running, route, change, cookie)).status;
       };
       expect([await statusWith(-(2 ** 31)), await statusWith(-1)]).toEqual([409, 400]);
@@ -123,11 +130,59 @@ describe("the console's API", () => {
     expect((await login("https://other.example", "same-origin")).text).toContain("add the name to admin.hosts");
   });
 
-  it("concurrent requests of a page share one session", async () => {
+  it("a read opens no session, and a change leaves none behind", async () => {
     const running = await run();
-    const asked = Array.from({ length: 8 }, () => running.ask(`${API}/znode?path=/zookeeper`));
-    for (const { status } of await Promise.all(asked)) expect(status).toBe(200);
-    expect([...running.server.admin.sessions()]).toHaveLength(1);
+    expect((await running.ask(`${API}/znode?path=/zookeeper`)).status).toBe(200);
+    const create = { path: "/a", kind: "persistent", data: text("") };
+    expect((await post(running, "create", create, await loggedIn(running))).status).toBe(200);
+    expect([...running.server.admin.sessions()]).toEqual([]);
+  });
+
+  it.each([
+    ["persistent", true, "/a0000000000"],
+    ["container", false, "/a"],
+    ["ttl", true, "/a0000000000"],
+  ])("creates a %s znode", async (kind, sequential, path) => {
+    const running = await run({ extendedTypes: true });
+    const create = { path: "/a", kind, sequential, ttlMs: 600_000, data: text("x") };
+    expect(JSON.parse((await post(running, "create", create, await loggedIn(running))).text)).toEqual({ path });
+    expect(JSON.parse((await running.ask(`${API}/znode?path=${path}`)).text)).toMatchObject({ kind, data: text("x") });
+  });
+
+  it("refuses data that is longer than jute.maxbuffer", async () => {
+    const running = await run({ frameBytesMax: 2000 });
+    const create = { path: "/a", kind: "persistent", data: text("x".repeat(2000)) };
+    expect((await post(running, "create", create, await loggedIn(running))).text).toContain("jute.maxbuffer");
+  });
+
+  it.each(["set", "delete", "acl"])("%s spares a znode that was deleted and created again", async (route) => {
+    const running = await run();
+    const client = await running.connect();
+    await client.create("/a", "old");
+    const change = { ...seen(running, "/a"), version: 0, aversion: 0, data: text("mine"), acl: ANN_ONLY };
+    const old = running.server.admin.console.content("/a");
+    await client.transaction().delete("/a").create("/a", "new").commit();
+    const cookie = await loggedIn(running);
+    const expectConflict = async () => {
+      const { text: answer } = await post(running, route, change, cookie);
+      expect(JSON.parse(answer).code).toBe("conflict");
+      expect(await client.get("/a")).toMatchObject({ data: Buffer.from("new"), stat: { version: 0, aversion: 0 } });
+    };
+    await expectConflict();
+    // The leader notices it too, when the console's own look at the znode came too early.
+    vi.spyOn(running.server.admin.console, "content").mockReturnValue(old);
+    await expectConflict();
+  });
+
+  it("a live view ends with its login, and leaves no session behind", async () => {
+    const running = await run();
+    const cookie = await loggedIn(running);
+    const sessions = () => [...running.server.admin.sessions()].length;
+    const stream = running.ask(`${API}/live?path=/`, { headers: { cookie, host: "localhost" } });
+    await expect.poll(() => running.server.admin.watchSummary().total, { timeout: 60_000 }).toBe(1);
+    await post(running, "logout", {}, cookie);
+    expect((await stream).status).toBe(200);
+    await expect.poll(sessions, { timeout: 60_000 }).toBe(0);
   });
 
   it("lists children a page at a time", async () => {
@@ -135,8 +190,10 @@ describe("the console's API", () => {
     const client = await running.connect();
     for (const name of ["a", "b", "c"]) await client.create(`/${name}`);
     const page = async (query: string) => {
-      const { children, next, total } = JSON.parse((await running.ask(`${API}/children?path=/&limit=2&${query}`)).text);
-      return [children.map(({ name }: { name: string }) => name).join(" "), next, total];
+      const { children, next, parent } = JSON.parse(
+        (await running.ask(`${API}/children?path=/&limit=2&${query}`)).text,
+      );
+      return [children.map(({ name }: { name: string }) => name).join(" "), next, parent.children];
     };
     expect(await page("")).toEqual(["a b", "b", 4]);
     expect(await page("after=b")).toEqual(["c zookeeper", undefined, 4]);
@@ -160,10 +217,11 @@ describe("the console's API", () => {
     const cookie = await loggedIn(running);
     for (const [name, body] of [
       ["set", { path: "a", version: 0, data: text("") }],
-      ["set", { path: "/zookeeper", version: 0.5, data: text("") }],
-      ["set", { path: "/zookeeper", version: 0, data: { form: "base64", value: "%" } }],
+      ["set", { path: "/zookeeper", czxid: "0", version: 0.5, data: text("") }],
+      ["set", { path: "/zookeeper", czxid: "0", version: 0, data: { form: "base64", value: "%" } }],
       ["acl", { path: "/", aversion: 0, acl: [] }],
-      ["versions", { paths: "all" }],
+      ["delete", { path: "/zookeeper/quota", version: 0 }],
+      ["create", { path: "/a/..", kind: "persistent", data: text("") }],
     ] as const) {
       const { status, text } = await post(running, name, body, cookie);
       expect([status, JSON.parse(text).code]).toEqual([400, "bad request"]);

@@ -1,13 +1,13 @@
 /**
  * The console: its page at `/`, and the page's API below `/console/api/`. Requests arrive here only after the
- * cross-origin guard. Everybody who can reach the port may read. Every change needs a login, and a header that no form
- * can send.
+ * cross-origin guard. Only a visitor whom the client ports would admit reaches the tree. Every change needs a login, and
+ * a header that no form can send.
  */
 import type { Hono } from "hono";
 import type { Authentication } from "../authentication.ts";
 import type { AdminOptions } from "../options.ts";
 import type { AdminEnv, Attached } from "../route-context.ts";
-import type { StateAnswer } from "./api.ts";
+import type { LoginAnswer, StateAnswer } from "./api.ts";
 import { ApiRouter, loginOf, setLogin } from "./api-router.ts";
 import { Capacity } from "./capacity.ts";
 import { liveEvents } from "./change-stream.ts";
@@ -19,7 +19,7 @@ import { Refused, whyNotServing } from "./refusal.ts";
 import { fieldsOf, pathIn, textIn } from "./request-fields.ts";
 import { endSession, session, sessions } from "./sessions.ts";
 import { Top } from "./top.ts";
-import { children, create, isVisible, PERMISSION, remove, set, setAcl, versions, znode } from "./tree.ts";
+import { allow, children, create, remove, set, setAcl, znode } from "./tree.ts";
 import { Visitors } from "./visitors.ts";
 
 /** How many live views may be open at a time. */
@@ -31,8 +31,6 @@ export interface ConsoleOptions extends Pick<AdminOptions, "behindProxy"> {
 }
 
 export interface Console {
-  /** The member has stopped, so the console's sessions with it are over. */
-  detach(): void;
   stop(): void;
 }
 
@@ -53,20 +51,14 @@ export function addConsole(
   addPage(app, options.consoleFolder);
   addEnsembleScreen(api, recorder);
   addLoadScreen(api, recorder);
-  addSessionsScreen(api, visitors);
+  addSessionsScreen(api);
   addTreeScreen(api);
   addLiveView(api);
   addCapacityScreen(api, recorder);
   addLimitsScreen(api);
   addLogin(api, visitors);
 
-  return {
-    detach: () => visitors.disconnect(),
-    stop() {
-      recorder.stop();
-      visitors.disconnect();
-    },
-  };
+  return { stop: () => recorder.stop() };
 }
 
 function addPage(app: Hono<AdminEnv>, consoleDirectory: URL | undefined): void {
@@ -78,7 +70,7 @@ function addPage(app: Hono<AdminEnv>, consoleDirectory: URL | undefined): void {
 
 function addEnsembleScreen(api: ApiRouter, { history }: Recorder): void {
   const ensemble = new Ensemble(history, nowMs);
-  api.get("state", async (context): Promise<StateAnswer> => {
+  api.get("state", async (): Promise<StateAnswer> => {
     const admin = api.serving();
     const servers = await ensemble.poll(admin);
     const { reigns, marks, sinceMs: since } = history;
@@ -86,7 +78,6 @@ function addEnsembleScreen(api: ApiRouter, { history }: Recorder): void {
     return {
       now: nowMs(),
       self: admin.server().sid,
-      user: api.visitorOf(context).user,
       servers,
       why,
       tolerance: admin.console.tolerance?.(),
@@ -107,17 +98,13 @@ function addLoadScreen(api: ApiRouter, { samples }: Recorder): void {
     if (!(from <= to)) throw new Refused("bad request", "from and to must be times, from the earlier one.");
     return samples.answer(now, from, Math.min(to, now));
   });
-  api.get("top", () => top.answer(api.serving()));
+  api.getAdmitted("top", () => top.answer(api.serving()));
 }
 
-function addSessionsScreen(api: ApiRouter, visitors: Visitors): void {
-  api.get("sessions", async ({ req }) =>
-    sessions(api.serving(), (req.query("find") ?? "").slice(0, 100), await visitors.sessions(), nowMs()),
-  );
-  api.get("session", async ({ req }) =>
-    session(api.serving(), req.query("id") ?? "", await visitors.sessions(), nowMs()),
-  );
-  api.operate("end-session", "control", (admin, body) => {
+function addSessionsScreen(api: ApiRouter): void {
+  api.get("sessions", ({ req }) => sessions(api.serving(), (req.query("find") ?? "").slice(0, 100), nowMs()));
+  api.getAdmitted("session", ({ req }) => session(api.serving(), req.query("id") ?? "", nowMs()));
+  api.operate("end-session", { scope: "control", usesTree: true }, (admin, body) => {
     endSession(admin, body);
     return {};
   });
@@ -130,7 +117,6 @@ function addTreeScreen(api: ApiRouter): void {
     return children(api.visitOf(context), pathIn(query), start, Number.parseInt(limit, 10) || 1);
   });
   api.get("znode", (context) => znode(api.visitOf(context), pathIn(context.req.query())));
-  api.post("versions", (context, body) => versions(api.visitOf(context), body));
   api.change("set", set);
   api.change("create", create);
   api.change("delete", remove);
@@ -145,15 +131,8 @@ function addLiveView(api: ApiRouter): void {
     try {
       const visit = api.visitOf(context);
       const path = pathIn(context.req.query());
-      if (!visit.port.permits(path, PERMISSION.read, visit.identities))
-        throw new Refused("denied", "The ACL does not allow this.");
-      const events = await liveEvents(
-        await visit.client(),
-        path,
-        (at) => isVisible(visit, at),
-        nowMs,
-        () => live--,
-      );
+      allow(visit, path, "READ");
+      const events = await liveEvents(visit, path, api.visitorOf(context).ending.signal, nowMs, () => live--);
       // Without the last header, nginx holds events back until its buffer is full.
       return new Response(events, {
         headers: { "Content-Type": "text/event-stream", "Cache-Control": "no-store", "X-Accel-Buffering": "no" },
@@ -168,27 +147,31 @@ function addLiveView(api: ApiRouter): void {
 function addCapacityScreen(api: ApiRouter, { disk }: Recorder): void {
   const capacity = new Capacity(disk, nowMs);
   api.get("capacity", () => capacity.answer(api.serving()));
-  api.operate("compact", "maintenance", (admin) => {
+  api.operate("compact", { scope: "maintenance", usesTree: false }, (admin) => {
     capacity.compact(admin);
     return capacity.answer(admin);
   });
 }
 
 function addLimitsScreen(api: ApiRouter): void {
-  api.get("limits", () => ({ limits: api.serving().limits() }));
-  api.operate("limits", "control", setLimits);
+  api.getAdmitted("limits", () => ({ limits: api.serving().limits() }));
+  api.operate("limits", { scope: "control", usesTree: true }, setLimits);
 }
 
 function addLogin(api: ApiRouter, visitors: Visitors): void {
+  api.get("login", (context): LoginAnswer => ({ user: api.visitorOf(context).user }));
   api.post("login", (context, body) => {
     const fields = fieldsOf(body);
     const user = textIn(fields, "user", 1000);
     const password = textIn(fields, "password", 1000);
     if (user === "" || user.includes(":"))
       throw new Refused("bad request", "A user's name is not empty and has no colon.");
-    // The server can verify only the password of `super`. Other users' credentials matter only where an ACL names them.
-    if (user === "super") api.operatorCheckOf(context, api.serving(), `${user}:${password}`)("data");
-    setLogin(context, visitors.login(user, password));
+    // Any other name is a valid digest identity with any password. It matters only where an ACL names it.
+    if (user === "super") api.demandPassword(context, `${user}:${password}`);
+    const token = visitors.login(user, password);
+    // The new cookie replaces the old one, whose login nobody could end any more.
+    visitors.logout(loginOf(context));
+    setLogin(context, token);
     return { user };
   });
   api.post("logout", (context) => {

@@ -100,7 +100,8 @@ export class Ensemble {
     if (parsed === undefined) {
       if (srvr === "") return connectedState(target, moment, "it closes the connection without an answer");
       const problem = await ask(host, port, "well", ANSWER_TIMEOUT_MS).then(readWell, () => undefined);
-      return { role: "no leader", problem, figures: before.figures, silentSince: undefined, totals };
+      // Its earlier metrics may be those of another process.
+      return { role: "no leader", problem, figures: undefined, silentSince: undefined, totals };
     }
     return {
       role: ROLES[parsed.mode] ?? "no leader",
@@ -215,6 +216,7 @@ function ownState(admin: AdminPort, before: LastAnswer, nowMs: number): LastAnsw
       freeBytes: admin.console.freeBytes(),
       connections: facts.connections,
       startedAt: facts.startedMs,
+      leadsSince: facts.mode === "leader" ? moment.roleSinceMs : undefined,
       version: facts.version.split("-")[0] ?? "",
       unfit: moment.unfit,
     },
@@ -222,7 +224,10 @@ function ownState(admin: AdminPort, before: LastAnswer, nowMs: number): LastAnsw
 }
 
 function metricsOf(parsed: SrvrReport, totals: LastAnswer["totals"], before: LastAnswer, nowMs: number): ServerMetrics {
-  const uptimeMs = totals?.get("uptime");
+  const since = (name: string) => {
+    const ageMs = totals?.get(name);
+    return ageMs === undefined ? undefined : nowMs - ageMs;
+  };
   return {
     at: nowMs,
     zxid: parsed.zxid,
@@ -233,7 +238,8 @@ function metricsOf(parsed: SrvrReport, totals: LastAnswer["totals"], before: Las
     flushMs: recent(before.totals, totals, "fsynctime") ?? before.figures?.flushMs ?? averageOf(totals, "fsynctime"),
     freeBytes: totals?.get("disk_free_bytes"),
     connections: Math.max(0, parsed.connections - 1),
-    startedAt: uptimeMs === undefined ? undefined : (before.figures?.startedAt ?? nowMs - uptimeMs),
+    startedAt: since("uptime"),
+    leadsSince: since("leader_uptime"),
     version: parsed.version,
     unfit: parsed.unfit,
   };

@@ -82,10 +82,12 @@ export class History {
     this.reigns.push({ leader, epoch, from, to: undefined });
     if (this.reigns.length > LEADER_PERIODS_MAX) this.reigns.shift();
     if (current === undefined) return;
+    // The first leader that a server finds may have been elected long before.
+    const isFirst = this.reigns.length === 2 && current.leader === 0;
     const text =
       leader === 0
         ? `server ${current.leader} is no longer the leader, and none is elected yet`
-        : `server ${leader} was elected`;
+        : `server ${leader} ${isFirst ? "is found to be the leader" : "was elected"}`;
     this.mark(from, "election", leader === 0 ? current.leader : leader, text);
   }
 

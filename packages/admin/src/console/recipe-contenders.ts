@@ -1,6 +1,6 @@
 /** The holders and waiters of a lock, an election or a queue, described in words. */
 
-import type { Client } from "@rookery/client";
+import { Permission } from "@rookery/client";
 import type { ConsolePort, Identities } from "@rookery/server";
 import { stepsInSlices } from "../time-slices.ts";
 import { type Contender, LINE_MAX, type Meaning } from "./api.ts";
@@ -10,12 +10,9 @@ import { recipeOf, spanOf } from "./recipe-detection.ts";
 const NAMES_MAX = 5000;
 /** How many characters of a contender's data are shown as its name. */
 const WHO_CHARS_MAX = 100;
-/** ZooKeeper's permission to read. */
-const READ = 1;
 
 interface Tree {
   readonly port: ConsolePort;
-  readonly client: Client;
   readonly identities: Identities;
   readonly nowMs: number;
 }
@@ -36,16 +33,15 @@ async function describeContenders(tree: Tree, path: string, place?: string): Pro
   const facts = port.znode(path);
   if (facts === undefined || facts.children === 0 || facts.children > NAMES_MAX) return undefined;
   if (port.fetching !== undefined) await stepsInSlices(port.fetching(path, { from: "" }, NAMES_MAX, "names"));
-  if (!port.permits(path, READ, identities)) return undefined;
+  if (!port.permits(path, Permission.READ, identities)) return undefined;
   const recipe = recipeOf(port.names(path, { from: "" }, NAMES_MAX) ?? []);
   if (recipe === undefined) return undefined;
   const { what, line, holders, holding, waits } = recipe;
   const waiting = line.length - holders;
   const shown = line.slice(0, LINE_MAX);
-  const found = await Promise.all(
-    shown.map((name, at) => contenderAt(tree, `${path === "/" ? "" : path}/${name}`, at < holders)),
+  const contenders = shown.flatMap(
+    (name, at) => contenderAt(tree, `${path === "/" ? "" : path}/${name}`, at < holders) ?? [],
   );
-  const contenders = found.filter((each) => each !== undefined);
   if (place !== undefined) {
     const at = line.indexOf(place);
     if (at < 0) return undefined;
@@ -64,21 +60,12 @@ async function describeContenders(tree: Tree, path: string, place?: string): Pro
 }
 
 /** Undefined if the contender's znode has been deleted meanwhile. */
-async function contenderAt(
-  { port, client, identities }: Tree,
-  path: string,
-  holds: boolean,
-): Promise<Contender | undefined> {
+function contenderAt({ port, identities }: Tree, path: string, holds: boolean): Contender | undefined {
   const facts = port.znode(path);
   if (facts === undefined) return undefined;
   const session = facts.owner === 0n ? undefined : facts.owner.toString(16);
-  const may = facts.bytes > 0 && facts.bytes <= 4 * WHO_CHARS_MAX && port.permits(path, READ, identities);
-  const data = may
-    ? await client.get(path).then(
-        ({ data }) => data.toString("utf8"),
-        () => "",
-      )
-    : "";
+  const may = facts.bytes > 0 && facts.bytes <= 4 * WHO_CHARS_MAX && port.permits(path, Permission.READ, identities);
+  const data = may ? (port.content(path)?.data.toString("utf8") ?? "") : "";
   const said = /^[^\p{C}]+$/u.test(data) ? data.slice(0, WHO_CHARS_MAX) : "";
   const who = said !== "" ? said : session === undefined ? (path.split("/").at(-1) as string) : `session ${session}`;
   return { path, who, session, since: facts.createdMs, holds };

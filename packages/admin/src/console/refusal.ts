@@ -1,14 +1,15 @@
 /** The console's refusals and their messages. Every error of a handler is turned into a response here. */
-import { isCoordinationError } from "@rookery/client";
 import type { AdminPort } from "@rookery/server";
 import type { Refusal } from "./api.ts";
 
 const STATUS = {
   "bad request": 400,
   login: 401,
+  "not admitted": 403,
   denied: 403,
   missing: 404,
   conflict: 409,
+  unconfirmed: 409,
   "too much": 429,
   failed: 500,
   "not serving": 503,
@@ -40,51 +41,34 @@ export function notServing(admin: AdminPort): Refused {
   );
 }
 
-/** Turns an error of the console's client into a message for the visitor. */
+/** The visitor's message for each of ZooKeeper's error codes that a change or a watch can get. */
+const REQUEST_ERRORS: Readonly<Record<string, readonly [Refusal["code"], string]>> = {
+  NONODE: ["missing", "This znode, or its parent, does not exist any more."],
+  NOAUTH: ["denied", "The ACL does not allow this. Try other credentials."],
+  NODEEXISTS: ["conflict", "This znode exists already."],
+  NOTEMPTY: ["conflict", "This znode has children. Delete them first."],
+  NOCHILDRENFOREPHEMERALS: ["bad request", "An ephemeral znode cannot have children."],
+  INVALIDACL: ["bad request", "The server does not accept this ACL: look at the schemes and ids."],
+  BADARGUMENTS: ["bad request", "The server does not allow this change here. The znodes below /zookeeper are its own."],
+  UNIMPLEMENTED: ["bad request", "This server has no znodes with a time to live. Set extendedTypesEnabled=true."],
+  TOOLARGE: ["bad request", "This is more data than the server takes in one request (jute.maxbuffer)."],
+  QUOTAEXCEEDED: ["denied", "A quota would be exceeded."],
+  THROTTLEDOP: ["too much", "The server is overloaded. Nothing was changed."],
+  SYSTEMERROR: ["too much", "The server refused this, because its disk is full or a limit is reached."],
+  NOTREADONLY: ["not serving", "This server is read-only at the moment: it has lost its quorum."],
+  CONNECTIONLOSS: ["not serving", "The server gave no answer. It may have been done: look before you try again."],
+};
+
+/** Turns any error of a handler into a message for the visitor. */
 export function refusalOf(error: unknown): Refused {
   if (error instanceof Refused) return error;
   if (!(error instanceof Error)) return new Refused("failed", String(error));
   if (error.name === "TreeBusyError")
     return new Refused("not serving", "A long transaction is being applied. Try again.");
-  if (!isCoordinationError(error)) return new Refused("failed", error.message);
-  switch (error.code) {
-    case "NO_NODE":
-      return new Refused(
-        "missing",
-        error.operation === "create" ? "Its parent does not exist." : "There is no such znode.",
-      );
-    case "NO_AUTH":
-      return new Refused("denied", "The ACL does not allow this. Try other credentials.");
-    case "NODE_EXISTS":
-      return new Refused("conflict", "This znode exists already.");
-    case "NOT_EMPTY":
-      return new Refused("conflict", "This znode has children. Delete them first.");
-    case "BAD_VERSION":
-      return new Refused("conflict", "Somebody has changed this znode meanwhile.");
-    case "NO_CHILDREN_FOR_EPHEMERALS":
-      return new Refused("bad request", "An ephemeral znode cannot have children.");
-    case "INVALID_ACL":
-      return new Refused("bad request", "The server does not accept this ACL: look at the schemes and ids.");
-    case "BAD_ARGUMENTS":
-    case "REQUEST_TOO_LARGE":
-      return new Refused("bad request", error.message);
-    case "QUOTA_EXCEEDED":
-      return new Refused("denied", "A quota would be exceeded.");
-    case "AUTH_FAILED":
-    case "AUTH_REQUIRED":
-      return new Refused("login", "This server requires authentication.");
-    case "NOT_READ_ONLY":
-      return new Refused("not serving", "This server is read-only at the moment: it has lost its quorum.");
-    case "CONNECTION_LOSS":
-    case "TIMEOUT":
-    case "SESSION_EXPIRED":
-      return new Refused(
-        "not serving",
-        error.outcome === "unknown"
-          ? "The connection broke before the answer came. It may have been done: look before you try again."
-          : "The server did not answer in time. Nothing was changed.",
-      );
-    default:
-      return new Refused("failed", error.message);
-  }
+  const known = REQUEST_ERRORS[codeOf(error)];
+  return known === undefined ? new Refused("failed", error.message) : new Refused(...known);
+}
+
+export function codeOf(error: unknown): string {
+  return String((error as { readonly code?: unknown }).code);
 }

@@ -2,6 +2,8 @@
  * Parses the values of the page's requests from a query or a JSON body. Each value is validated here, so handlers see
  * only valid ones.
  */
+import type { SeenZnode } from "@rookery/server";
+import { pathProblem } from "@rookery/server/internal";
 import type { AclEntry, Bytes } from "./api.ts";
 import { Refused } from "./refusal.ts";
 
@@ -20,10 +22,11 @@ export function textIn(fields: Fields, name: string, max = 1 << 20): string {
   return value;
 }
 
-export function pathIn(fields: Fields, name = "path"): string {
-  const path = textIn(fields, name);
-  if (!path.startsWith("/") || (path !== "/" && path.endsWith("/")))
-    throw invalidField(`${name} must begin with a slash, and not end with one.`);
+/** @param suffix - What the server is going to append. */
+export function pathIn(fields: Fields, suffix = ""): string {
+  const path = textIn(fields, "path");
+  const problem = pathProblem(path + suffix);
+  if (problem !== undefined) throw invalidField(problem);
   return path;
 }
 
@@ -34,10 +37,14 @@ export function wholeIn(fields: Fields, name: string, min: number, max: number):
   return value as number;
 }
 
-/** A version that the visitor saw. It is negative after 2³¹ changes, but never −1, which would match any version. */
-export function versionIn(fields: Fields, name: string): number {
+/** The znode that the visitor saw. Its version is negative after 2³¹ changes, but never −1, which would match any. */
+export function seenIn(fields: Fields, name: "version" | "aversion"): SeenZnode {
   if (fields[name] === -1) throw invalidField(`${name} must be a version that the znode has had, not -1.`);
-  return wholeIn(fields, name, -(2 ** 31), 2 ** 31 - 1);
+  const version = wholeIn(fields, name, -(2 ** 31), 2 ** 31 - 1);
+  const { czxid } = fields;
+  if (typeof czxid !== "string" || !/^[0-9a-f]{1,16}$/.test(czxid))
+    throw invalidField("czxid must be a hexadecimal number. Reload the page.");
+  return { czxid: BigInt.asIntN(64, BigInt(`0x${czxid}`)), version };
 }
 
 export function oneOf<T extends string>(fields: Fields, name: string, allowed: readonly T[]): T {

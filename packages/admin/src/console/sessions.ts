@@ -3,6 +3,7 @@
  * missing for clients of other servers.
  */
 import type { AdminPort, ConnectionFacts, SessionFacts } from "@rookery/server";
+import { addressText } from "../commands/addresses.ts";
 import { inSlices } from "../time-slices.ts";
 import { EPHEMERALS_MAX, SESSIONS_MAX, type SessionAnswer, type SessionRow, type SessionsAnswer } from "./api.ts";
 import { notServing, Refused } from "./refusal.ts";
@@ -11,36 +12,36 @@ import { fieldsOf, textIn } from "./request-fields.ts";
 type Connections = ReadonlyMap<bigint, ConnectionFacts>;
 
 /** @param find - A part of an address or an id; empty for all sessions. */
-export async function sessions(
-  port: AdminPort,
-  find: string,
-  own: ReadonlySet<bigint>,
-  nowMs: number,
-): Promise<SessionsAnswer> {
+export async function sessions(port: AdminPort, find: string, nowMs: number): Promise<SessionsAnswer> {
   const connections = await connectionsOf(port);
   const sought = find.trim().toLowerCase().replace(/^0x/, "");
   const here: SessionRow[] = [];
   const elsewhere: SessionRow[] = [];
+  /** The servers of the sessions that are not connected here; undefined stands for an unknown one. */
+  const holders = new Set<number | undefined>();
   let total = 0;
   let found = 0;
   await inSlices(port.sessions(), (facts) => {
     total++;
-    const address = facts.client === undefined ? "" : `${facts.client.address}:${facts.client.port}`;
+    if (facts.client === undefined) holders.add(facts.server);
+    const address = facts.client === undefined ? "" : addressText(facts.client.address, facts.client.port);
     if (sought !== "" && !facts.id.toString(16).includes(sought) && !address.includes(sought)) return;
     found++;
     const list = facts.client === undefined ? elsewhere : here;
-    if (list.length < SESSIONS_MAX) list.push(rowOf(facts, connections, own, nowMs));
+    if (list.length < SESSIONS_MAX) list.push(rowOf(facts, connections, nowMs));
   });
   here.sort((a, b) => b.ephemerals - a.ephemerals || b.watches - a.watches);
-  return { now: nowMs, total, found, sessions: [...here, ...elsewhere].slice(0, SESSIONS_MAX) };
+  const { ensemble } = port.configuration();
+  const self = port.server().sid;
+  // The local sessions of other servers are not known here at all.
+  const isUnknown = holders.has(undefined) || ensemble?.localSessions === true;
+  const unsearched = (ensemble?.members ?? [])
+    .filter(({ sid }) => sid !== self && (isUnknown || holders.has(sid)))
+    .map(({ sid, host }) => ({ id: sid, host }));
+  return { now: nowMs, total, found, unsearched, sessions: [...here, ...elsewhere].slice(0, SESSIONS_MAX) };
 }
 
-export async function session(
-  port: AdminPort,
-  id: string,
-  own: ReadonlySet<bigint>,
-  nowMs: number,
-): Promise<SessionAnswer> {
+export async function session(port: AdminPort, id: string, nowMs: number): Promise<SessionAnswer> {
   const wanted = idOf(id);
   let found: SessionFacts | undefined;
   await inSlices(port.sessions(), (facts) => {
@@ -54,7 +55,7 @@ export async function session(
   }
   return {
     now: nowMs,
-    session: rowOf(found, await connectionsOf(port), own, nowMs),
+    session: rowOf(found, await connectionsOf(port), nowMs),
     ephemerals: ephemerals.sort(),
     watches: port.console.watchesOf(wanted, EPHEMERALS_MAX),
   };
@@ -77,13 +78,13 @@ async function connectionsOf(port: AdminPort): Promise<Connections> {
   return connections;
 }
 
-function rowOf(facts: SessionFacts, connections: Connections, own: ReadonlySet<bigint>, nowMs: number): SessionRow {
+function rowOf(facts: SessionFacts, connections: Connections, nowMs: number): SessionRow {
   const { id, client, server, timeoutMs, local, ephemerals, watches } = facts;
   const connection = connections.get(id);
   const heardMs = connection?.session?.lastResponseMs;
   return {
     id: id.toString(16),
-    address: client === undefined ? undefined : `${client.address}:${client.port}`,
+    address: client === undefined ? undefined : addressText(client.address, client.port),
     server,
     timeoutMs,
     local,
@@ -91,7 +92,8 @@ function rowOf(facts: SessionFacts, connections: Connections, own: ReadonlySet<b
     watches,
     heardAt: heardMs === undefined || heardMs === 0 ? undefined : Math.round(nowMs - (performance.now() - heardMs)),
     outstanding: connection?.outstanding,
-    console: own.has(id),
+    // Only a connection within the process has no port.
+    console: client?.port === 0,
   };
 }
 

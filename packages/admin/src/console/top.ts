@@ -3,6 +3,7 @@
  * the tree.
  */
 import type { AdminPort } from "@rookery/server";
+import { addressText } from "../commands/addresses.ts";
 import { inSlices, stepsInSlices } from "../time-slices.ts";
 import type { TopAnswer } from "./api.ts";
 
@@ -65,7 +66,7 @@ export class Top {
       const earlier = known !== undefined && known <= received ? known : undefined;
       const sinceMs = earlier === undefined || before === undefined ? openedMs : before.atMs;
       const perSecond = (received - (earlier ?? 0)) / Math.max(1, (now - sinceMs) / 1000);
-      rates.push({ id: session.id.toString(16), address: `${address}:${from}`, perSecond });
+      rates.push({ id: session.id.toString(16), address: addressText(address, from), perSecond });
       if (rates.length >= 10 * ROWS_MAX) keepTop(rates);
     });
     this.before = { atMs: now, counts };

@@ -1,30 +1,27 @@
 /**
- * The tree as the page asks for it. Data is read, and every change is made, through the visitor's own session with the
- * server, so that ACLs and versions hold as for any client. Names and Stats are read from the member, one page at a
- * time, however many there are.
+ * The tree as the page asks for it. Znodes are read from the member, children one page at a time, however many there
+ * are. The visitor's identities must have the permissions that a client would need.
  */
-import type { Acl, Client, Stat } from "@rookery/client";
-import type { ConsolePort, Identities, ZnodeFacts } from "@rookery/server";
+import { Permission } from "@rookery/client";
+import type { ConsoleChange, ConsolePort, ConsoleUser, Identities, ZnodeContent, ZnodeFacts } from "@rookery/server";
 import { stepsInSlices } from "../time-slices.ts";
+import { aclWarning } from "./acl-warning.ts";
 import {
+  type AclEntry,
   type ChangedAnswer,
   type ChildrenAnswer,
   type StatFacts,
-  VERSIONS_MAX,
-  type VersionsAnswer,
   WATCHERS_MAX,
   type Watcher,
   type ZnodeAnswer,
-  type ZnodeData,
   type ZnodeRow,
+  type ZnodeState,
 } from "./api.ts";
 import type { DemandOperator } from "./authorization.ts";
 import { meaningOf } from "./recipe-contenders.ts";
-import { Refused } from "./refusal.ts";
-import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, versionIn, wholeIn } from "./request-fields.ts";
+import { codeOf, Refused } from "./refusal.ts";
+import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, seenIn, wholeIn } from "./request-fields.ts";
 
-/** ZooKeeper's permissions. */
-export const PERMISSION = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
 /** The identities of a visitor whose password and address no ACL names. */
 const UNKNOWN_VISITOR: Identities = [
   { scheme: "digest", id: "" },
@@ -34,36 +31,26 @@ const UNKNOWN_VISITOR: Identities = [
 const PAGE_MAX = 500;
 const TTL_MS_MAX = 0xff_ffff_ffff;
 
+/** A visitor whom the client ports would admit. */
 export interface TreeVisit {
   readonly port: ConsolePort;
-  readonly client: () => Promise<Client>;
-  /**
-   * The visitor's identities, with the visitor's own address. The ACL must grant access to these, and not only to this
-   * machine, from which the console's sessions come.
-   */
-  readonly identities: Identities;
+  readonly user: ConsoleUser;
   readonly nowMs: number;
-  /** Whether the server requires clients to authenticate, which the console's own sessions bypass. */
-  readonly bypassesAuthentication: boolean;
   readonly demandOperator: DemandOperator;
 }
 
-/** Whether the visitor may learn that a znode exists: from its parent's list of children, or from the znode itself. */
-export function isVisible({ port, identities }: TreeVisit, path: string): boolean {
-  return [path, parentOf(path)].some((each) => port.permits(each, PERMISSION.read, identities));
-}
-
 export async function children(
-  { port, identities }: TreeVisit,
+  visit: TreeVisit,
   path: string,
   start: { readonly after: string } | { readonly from: string },
   limit: number,
 ): Promise<ChildrenAnswer> {
-  allow(port, path, "read", identities);
+  const { port } = visit;
+  allow(visit, path, "READ");
   const asked = Math.min(PAGE_MAX, Math.max(1, limit));
   if (port.fetching !== undefined) await stepsInSlices(port.fetching(path, start, asked, "children"));
   // The ACL may have changed meanwhile.
-  allow(port, path, "read", identities);
+  allow(visit, path, "READ");
   const facts = found(port.znode(path));
   const page = port.children(path, start, asked) ?? [];
   const last = page.at(-1)?.name;
@@ -71,43 +58,18 @@ export async function children(
   const isMore = last !== undefined && (port.names(path, { after: last }, 1)?.length ?? 0) > 0;
   return {
     path,
-    total: facts.children,
-    cversion: facts.cversion,
+    parent: rowOf(facts),
     children: page.map(rowOf),
     next: isMore ? last : undefined,
   };
 }
 
-export function versions(visit: TreeVisit, body: unknown): VersionsAnswer {
-  const { paths } = fieldsOf(body);
-  if (!Array.isArray(paths) || paths.length > VERSIONS_MAX || !paths.every((path) => typeof path === "string"))
-    throw new Refused("bad request", `paths must be a list of at most ${VERSIONS_MAX} texts.`);
-  return {
-    versions: paths.map((path: string) => {
-      const facts = visit.port.znode(path);
-      if (facts === undefined || !isVisible(visit, path)) return null;
-      const { version, cversion, aversion, children } = facts;
-      return { version, cversion, aversion, children };
-    }),
-  };
-}
-
 export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer> {
-  const { port, identities, nowMs } = visit;
+  const { port, user, nowMs } = visit;
+  const meaning = stateOf(visit, path) && (await meaningOf({ port, identities: user.identities, nowMs }, path));
   const { kind, ttlMs, owner } = found(port.znode(path));
-  const client = await visit.client();
-  if (!isVisible(visit, path)) throw denied(path);
-  const mayRead = port.permits(path, PERMISSION.read, identities);
-  const mayAdminister = port.permits(path, PERMISSION.admin, identities);
-  const [read, acl] = await Promise.all([
-    mayRead ? client.get(path) : client.exists(path).then((stat) => ({ data: undefined, stat })),
-    mayRead || mayAdminister
-      ? client.getAcl(path).then(
-          ({ acl }) => (mayAdminister ? acl : acl.map(withoutDigest)),
-          () => undefined,
-        )
-      : undefined,
-  ]);
+  const state = stateOf(visit, path);
+  if (state === undefined) throw denied(path);
   const watchers: Watcher[] = [];
   let watchersMore = false;
   for (const { session, address, kind, path: at } of port.watchers(path)) {
@@ -120,98 +82,82 @@ export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer
     path,
     kind,
     ttlMs: kind === "ttl" ? ttlMs : undefined,
-    stat: statOf(found(read.stat)),
-    data: read.data === undefined ? undefined : bytesOf(read.data),
-    acl,
-    meaning: await meaningOf({ port, client, identities, nowMs }, path),
+    ...state,
+    meaning,
     watchers,
     watchersMore,
     ownerAddress: owner === 0n ? undefined : port.addressOf(owner),
   };
 }
 
-export async function set(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
-  const fields = fieldsOf(body);
-  const path = pathIn(fields);
-  const version = versionIn(fields, "version");
-  const data = dataIn(fields);
-  allowChange(visit, path, "write");
-  const client = await visit.client();
-  const stat = await orConflict(visit, client, path, () => client.set(path, data, { version }));
-  return { path, stat: statOf(stat) };
+/** Undefined if there is no such znode, or if the visitor may neither read nor administer it. */
+function stateOf({ port, user }: TreeVisit, path: string): ZnodeState | undefined {
+  const mayRead = port.permits(path, Permission.READ, user.identities);
+  const mayAdminister = port.permits(path, Permission.ADMIN, user.identities);
+  if (!mayRead && !mayAdminister) return undefined;
+  const { stat, data, acl } = found(port.content(path));
+  return {
+    stat: statOf(stat),
+    data: mayRead ? bytesOf(data) : undefined,
+    acl: mayAdminister ? acl : acl.map(withoutDigest),
+  };
 }
 
-export async function create(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
+export function set(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
   const fields = fieldsOf(body);
   const path = pathIn(fields);
-  const mode = oneOf(fields, "kind", ["persistent", "container", "ttl"]);
+  allow(visit, path, "WRITE");
+  return change(visit, { type: "set", path, seen: seenIn(fields, "version"), data: dataIn(fields) });
+}
+
+export function create(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
+  const fields = fieldsOf(body);
   const sequential = fields.sequential === true;
-  const ttl = mode === "ttl" ? { ttlMs: wholeIn(fields, "ttlMs", 1, TTL_MS_MAX) } : {};
-  const data = dataIn(fields);
-  allowChange(visit, parentOf(path), "create");
-  const client = await visit.client();
-  const created = await client.create(path, data, { mode, sequential, ...ttl });
-  return { path: created.path, stat: statOf(created.stat) };
+  const path = pathIn(fields, sequential ? "0000000000" : "");
+  const kind = oneOf(fields, "kind", ["persistent", "container", "ttl"]);
+  if (kind === "container" && sequential) throw new Refused("bad request", "A container cannot be sequential.");
+  const ttlMs = kind === "ttl" ? wholeIn(fields, "ttlMs", 1, TTL_MS_MAX) : 0;
+  allow(visit, parentOf(path), "CREATE");
+  return change(visit, { type: "create", path, kind, sequential, ttlMs, data: dataIn(fields) });
 }
 
-export async function remove(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
+export function remove(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
   const fields = fieldsOf(body);
   const path = pathIn(fields);
-  const version = versionIn(fields, "version");
-  allowChange(visit, parentOf(path), "delete");
-  const client = await visit.client();
-  await orConflict(visit, client, path, () => client.delete(path, { version }));
-  return { path, stat: undefined };
+  allow(visit, parentOf(path), "DELETE");
+  return change(visit, { type: "delete", path, seen: seenIn(fields, "version") });
 }
 
-export async function setAcl(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
+export function setAcl(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
+  const { port, user } = visit;
   const fields = fieldsOf(body);
   const path = pathIn(fields);
-  const version = versionIn(fields, "aversion");
   const acl = aclIn(fields);
-  allowChange(visit, path, "admin");
+  allow(visit, path, "ADMIN");
   // The root's ACL defines who is an operator, so an unverified visitor must not become one by changing it.
-  if (path === "/" && visit.port.permits(path, PERMISSION.admin, UNKNOWN_VISITOR)) visit.demandOperator("data");
-  const client = await visit.client();
-  const stat = await orConflict(visit, client, path, () => client.setAcl(path, acl, { version }));
-  return { path, stat: statOf(stat) };
+  if (path === "/" && port.permits(path, Permission.ADMIN, UNKNOWN_VISITOR)) visit.demandOperator("data");
+  const seen = seenIn(fields, "aversion");
+  const warning = fields.isConfirmed === true ? undefined : aclWarning(port, user.identities, path, acl);
+  if (warning !== undefined) throw new Refused("unconfirmed", warning);
+  return change(visit, { type: "setAcl", path, seen, acl });
 }
 
-/** If the znode has changed since the visitor saw it, the refusal holds its present state. */
-async function orConflict<T>(
-  { port, identities }: TreeVisit,
-  client: Client,
-  path: string,
-  act: () => Promise<T>,
-): Promise<T> {
+/** If the znode is not the one that the visitor saw, the refusal holds its present state. */
+async function change(visit: TreeVisit, asked: ConsoleChange): Promise<ChangedAnswer> {
   try {
-    return await act();
+    return { path: await visit.port.change(visit.user, asked) };
   } catch (error) {
-    if ((error as { code?: unknown }).code !== "BAD_VERSION") throw error;
-    const current: ZnodeData | undefined = port.permits(path, PERMISSION.read, identities)
-      ? await client.get(path).then(
-          ({ data, stat }) => ({ data: bytesOf(data), stat: statOf(stat) }),
-          () => undefined,
-        )
-      : undefined;
-    throw new Refused("conflict", "Somebody has changed this znode meanwhile.", { current });
+    if (codeOf(error) !== "BADVERSION") throw error;
+    throw new Refused("conflict", "Somebody has changed this znode meanwhile.", {
+      current: stateOf(visit, asked.path),
+    });
   }
 }
 
-function allow(port: ConsolePort, path: string, what: keyof typeof PERMISSION, identities: Identities): void {
+/** @throws {@link Refused} unless the znode exists, and the visitor has the permission there. */
+export function allow({ port, user }: TreeVisit, path: string, what: keyof typeof Permission): void {
   found(port.znode(path));
-  if (!port.permits(path, PERMISSION[what], identities)) throw denied(path);
-}
-
-/**
- * Where clients must authenticate to connect at all, `world:anyone` means those clients, and not any visitor with a
- * password.
- */
-function allowChange(visit: TreeVisit, path: string, what: keyof typeof PERMISSION): void {
-  const { port, identities } = visit;
-  allow(port, path, what, identities);
-  if (visit.bypassesAuthentication && port.permits(path, PERMISSION[what], UNKNOWN_VISITOR))
-    visit.demandOperator("control");
+  if (!port.permits(path, Permission[what], user.identities)) throw denied(path);
 }
 
 function denied(path: string): Refused {
@@ -222,8 +168,7 @@ function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }
 
-/** The server shows digests to the console's session if the ACL lets this machine administer the znode. */
-function withoutDigest(entry: Acl): Acl {
+function withoutDigest(entry: AclEntry): AclEntry {
   return entry.scheme === "digest" ? { ...entry, id: entry.id.replace(/:.*/s, ":x") } : entry;
 }
 
@@ -232,17 +177,17 @@ function found<T>(value: T | undefined): T {
   return value;
 }
 
-function rowOf({ name, kind, bytes, children, version, cversion }: ZnodeFacts): ZnodeRow {
-  return { name, kind, bytes, children, version, cversion };
+function rowOf({ name, kind, bytes, children, version }: ZnodeFacts): ZnodeRow {
+  return { name, kind, bytes, children, version };
 }
 
-function statOf(stat: Stat): StatFacts {
+function statOf(stat: ZnodeContent["stat"]): StatFacts {
   return {
     czxid: hex(stat.czxid),
     mzxid: hex(stat.mzxid),
     pzxid: hex(stat.pzxid),
-    createdAt: stat.ctimeMs,
-    changedAt: stat.mtimeMs,
+    createdAt: Number(stat.ctime),
+    changedAt: Number(stat.mtime),
     version: stat.version,
     cversion: stat.cversion,
     aversion: stat.aversion,

@@ -1,21 +1,12 @@
-/**
- * The visitors of the console. Each login has its own session with this server, as any client has, so that the ACLs
- * hold for it. Passwords stay in memory, and go with the login. Visitors without a login share one session.
- */
+/** The logins of the console. Passwords stay in memory, and go with the login. */
 import { randomBytes } from "node:crypto";
-import { type Client, connect } from "@rookery/client";
-import type { Identities } from "@rookery/server";
+import { setMaxListeners } from "node:events";
 import { Refused } from "./refusal.ts";
 
 /** How many logins there may be. One more ends the login that was unused for the longest time. */
 const VISITORS_MAX = 100;
-/** After how many milliseconds without use a login ends. Its session with the server ends sooner. */
+/** After how many milliseconds without use a login ends. */
 const VISITOR_MS = 8 * 60 * 60 * 1000;
-const CLIENT_MS = 5 * 60 * 1000;
-/**
- * How many sessions with the server there may be. They count among the connections of this machine, which have a bound.
- */
-const CLIENTS_MAX = 20;
 /** How many logins all visitors together may try in a minute. */
 const ATTEMPTS_MAX = 60;
 const MINUTE_MS = 60_000;
@@ -26,9 +17,8 @@ export interface Visitor {
   /** The credentials as `user:password`. */
   readonly credentials: string | undefined;
   usedMs: number;
-  client: Promise<Client> | undefined;
-  /** The visitor's identities by the address that the request comes from. */
-  readonly identities: Map<string, Identities>;
+  /** Aborts when the login ends. */
+  readonly ending: AbortController;
 }
 
 export class Visitors {
@@ -72,84 +62,21 @@ export class Visitors {
     const visitor = token === undefined ? undefined : this.visitors.get(token);
     if (visitor === undefined) return;
     this.visitors.delete(token as string);
-    closeClient(visitor);
+    visitor.ending.abort();
   }
 
-  /** The visitor's session with the server. Requests that come together share one session. */
-  client(visitor: Visitor, address: Address): Promise<Client> {
-    if (visitor.client !== undefined) return visitor.client;
-    const connected = [...this.all()].filter(({ client }) => client !== undefined);
-    if (connected.length >= CLIENTS_MAX) {
-      const [oldest] = connected.sort((a, b) => a.usedMs - b.usedMs);
-      if (oldest !== undefined) closeClient(oldest);
-    }
-    const opening = open(visitor, address);
-    visitor.client = opening;
-    const forget = () => {
-      if (visitor.client === opening) visitor.client = undefined;
-    };
-    opening.then((client) => {
-      client.events.on("state", (state) => {
-        if (state === "closed" || state === "auth-failed") forget();
-      });
-    }, forget);
-    return opening;
-  }
-
-  /** The ids of the console's own sessions. */
-  async sessions(): Promise<ReadonlySet<bigint>> {
-    const ids = new Set<bigint>();
-    for (const { client } of this.all()) {
-      const held = await client?.catch(() => undefined);
-      if (held !== undefined) ids.add(BigInt.asUintN(64, held.sessionId));
-    }
-    return ids;
-  }
-
-  /** Ends logins and sessions that have long been unused. Call it periodically. */
+  /** Ends logins that have long been unused. Call it periodically. */
   sweep(): void {
     const nowMs = this.nowMs();
     for (const [token, visitor] of this.visitors) {
       if (nowMs - visitor.usedMs > VISITOR_MS) this.logout(token);
     }
-    for (const visitor of this.all()) {
-      if (nowMs - visitor.usedMs > CLIENT_MS) closeClient(visitor);
-    }
   }
-
-  /** Ends all sessions with the server, which stops or has stopped. Logins stay. */
-  disconnect(): void {
-    for (const visitor of this.all()) closeClient(visitor);
-  }
-
-  private *all(): Generator<Visitor> {
-    yield this.anonymous;
-    yield* this.visitors.values();
-  }
-}
-
-interface Address {
-  readonly host: string;
-  readonly port: number;
-}
-
-function open({ credentials }: Visitor, { host, port }: Address): Promise<Client> {
-  return connect(`${host.includes(":") ? `[${host}]` : host}:${port}`, {
-    sessionTimeoutMs: 15_000,
-    connectTimeoutMs: 5000,
-    callTimeoutMs: 10_000,
-    readOnly: true,
-    replyBytesMax: 64 << 20,
-    auth: credentials === undefined ? [] : [{ scheme: "digest", credentials }],
-  });
 }
 
 function visitorOf(user: string | undefined, credentials: string | undefined): Visitor {
-  return { user, credentials, usedMs: 0, client: undefined, identities: new Map() };
-}
-
-function closeClient(visitor: Visitor): void {
-  const { client } = visitor;
-  visitor.client = undefined;
-  client?.then((held) => held.close({ timeoutMs: 1000 })).catch(() => {});
+  const ending = new AbortController();
+  // Each live view listens, and their number has a bound of its own.
+  setMaxListeners(0, ending.signal);
+  return { user, credentials, usedMs: 0, ending };
 }

@@ -72,7 +72,7 @@ export function permitOf(
 }
 
 /** Whether any authentication is configured, for clients, servers or operators. */
-export function hasAuthentication({ options }: MemberContext): boolean {
+function hasAuthentication({ options }: MemberContext): boolean {
   const { superDigest, x509SuperUser, sasl, enforceAuthSchemes, ensemble } = options;
   const hasClientTls = options.secureClientPort !== undefined || options.clientPortUnification === true;
   return (
@@ -99,7 +99,7 @@ function names(entry: Acl, identities: readonly Identity[]): boolean {
 }
 
 /** Compares two strings in constant time. */
-function isSame(one: string, other: string): boolean {
+export function isSame(one: string, other: string): boolean {
   return timingSafeEqual(hashOf(one), hashOf(other));
 }
 

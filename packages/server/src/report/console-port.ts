@@ -3,18 +3,23 @@
  * znodes a page at a time. No answer takes longer for a larger tree.
  */
 
-import { OpCode } from "@rookery/protocol/client";
-import { kindOf } from "@rookery/protocol/internal";
+import { type Acl, JuteReader, OpCode, type Stat } from "@rookery/protocol/client";
+import { kindOf, stat as statCodec } from "@rookery/protocol/internal";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { KIND } from "@rookery/tree";
-import { addIdentities, authenticate, permits } from "@rookery/tree/internal";
-import { isLocalCaller, isLoopback } from "../ensemble/addresses.ts";
+import { authenticate, fixAcl, permits } from "@rookery/tree/internal";
+import { SILENT } from "../logger.ts";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import type { ToleranceSummary } from "../member/roles/failure-tolerance.ts";
+import { SaslLogin } from "../sasl/login.ts";
+import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { isEveryAddress } from "../sockets/listen.ts";
-import { hasAuthentication } from "./admin-authorization.ts";
+import { isSame } from "./admin-authorization.ts";
+import { demandOf } from "./admission.ts";
+import { addressOf } from "./connections.ts";
+import { type ConsoleChange, type ConsoleUser, type ConsoleWatcher, change, watch } from "./console-sessions.ts";
 import type { Report } from "./report.ts";
 
 /** A sample of a member's metrics. Counters increase from the member's start, until they are reset. */
@@ -59,6 +64,26 @@ export interface Total {
 
 export type Identities = readonly Identity[];
 
+/** What a visitor of the admin port has shown. */
+export interface Visitor {
+  readonly address: string;
+  /** The name in a certificate that the clients' trust store accepts. */
+  readonly subject?: string | undefined;
+  /** `user:password`. */
+  readonly credentials?: string | undefined;
+}
+
+export interface Admission extends ConsoleUser {
+  /** Undefined if the visitor may reach the tree. Otherwise it says what is missing, and how to get in. */
+  readonly demand: string | undefined;
+}
+
+export interface ZnodeContent {
+  readonly stat: Stat;
+  readonly data: Buffer;
+  readonly acl: readonly Acl[];
+}
+
 export interface ZnodeFacts {
   readonly name: string;
   readonly kind: keyof typeof KIND;
@@ -91,8 +116,19 @@ export interface ConsolePort {
   tolerance?(): ToleranceSummary | undefined;
   /** The free space on the server's disk; undefined if the engine cannot measure it. */
   freeBytes(): number | undefined;
-  /** The identities of a caller from this address, with optional `user:password`. */
-  identities(credentials: string | undefined, address: string): Identities;
+  /**
+   * The visitor's identities, and whether the client ports would admit them. Ask this before anything that reads or
+   * changes the tree. It checks a password, so the caller must bound guesses.
+   */
+  admit(visitor: Visitor): Admission;
+  /** Resolves to the znode's path. Rejects with an error whose `code` names ZooKeeper's error code. */
+  change(user: ConsoleUser, change: ConsoleChange): Promise<string>;
+  /** Reports the changes at and below a path that the user may read. Resolves to a function that ends the watch. */
+  watch(user: ConsoleUser, path: string, watcher: ConsoleWatcher): Promise<() => void>;
+  /** A znode regardless of its ACL. Returns undefined if there is no such znode. */
+  content(path: string): ZnodeContent | undefined;
+  /** Whether these identities would have the permission after they have set this ACL. Undefined if it is invalid. */
+  wouldPermit(path: string, acl: readonly Acl[], permission: number, identities: Identities): boolean | undefined;
   /** The address of a session's client, if the client is connected to this server. */
   addressOf(session: bigint): string | undefined;
   /** The paths that a session of this server watches. */
@@ -108,11 +144,6 @@ export interface ConsolePort {
    * such znode.
    */
   children(path: string, start: PageStart, limit: number): readonly ZnodeFacts[] | undefined;
-  /**
-   * Whether the console's own sessions would let a visitor from this address bypass authentication. That is so if the
-   * plaintext port is bound to the loopback address, and other machines must authenticate.
-   */
-  bypassesAuthentication?(address: string): boolean;
   /**
    * Whether a client with these identities has one of the permissions at a znode. Returns false if there is no such
    * znode.
@@ -152,6 +183,7 @@ class MemberView implements ConsolePort {
   private readonly report: Report;
   /** Callers share it until the commit ends, so that they do not pile up behind a hung disk. */
   private committing: Promise<void> | undefined;
+  private saslLogin: SaslLogin | undefined;
 
   constructor(report: Report) {
     this.report = report;
@@ -205,18 +237,54 @@ class MemberView implements ConsolePort {
     return this.member.base.engine.sizes().freeBytes;
   }
 
-  identities(credentials: string | undefined, address: string): Identities {
-    const own: Identities = [{ scheme: "ip", id: address }];
-    if (credentials === undefined) return own;
-    return addIdentities(
-      own,
-      authenticate("digest", Buffer.from(credentials), address, this.member.base.options) ?? [],
-    );
+  admit({ address, subject, credentials }: Visitor): Admission {
+    const { options } = this.member.base;
+    const identities = [
+      { scheme: "ip", id: address },
+      ...(subject === undefined ? [] : certificateIdentities(subject, options.x509SuperUser)),
+      ...(credentials === undefined ? [] : this.identitiesOf(credentials, address)),
+    ];
+    return { address, identities, demand: demandOf(this.report.clientHosts, options, address, identities) };
+  }
+
+  /** A password proves what it would on a client port: with `addauth digest`, and with SASL's DIGEST-MD5. */
+  private identitiesOf(credentials: string, address: string): Identities {
+    const { options } = this.member.base;
+    const digest = authenticate("digest", Buffer.from(credentials), address, options) ?? [];
+    const [user = ""] = credentials.split(":", 1);
+    const password = options.sasl?.users?.get(user);
+    if (options.sasl === undefined || password === undefined || !isSame(credentials, `${user}:${password}`))
+      return digest;
+    this.saslLogin ??= new SaslLogin(options.sasl, SILENT);
+    return [...digest, ...this.saslLogin.identitiesOf(user)];
+  }
+
+  change(user: ConsoleUser, asked: ConsoleChange): Promise<string> {
+    return change(this.member, user, asked, (path) => this.content(path)?.stat.czxid);
+  }
+
+  watch(user: ConsoleUser, path: string, watcher: ConsoleWatcher): Promise<() => void> {
+    return watch(this.member, user, path, watcher);
+  }
+
+  content(path: string): ZnodeContent | undefined {
+    const node = this.find(path);
+    if (node === undefined) return undefined;
+    const stat = statCodec.decode(new JuteReader(node.wire, node.stat));
+    return { stat, data: node.data() ?? Buffer.alloc(0), acl: node.acl.entries };
+  }
+
+  wouldPermit(path: string, acl: readonly Acl[], permission: number, identities: Identities): boolean | undefined {
+    const { options } = this.member.base;
+    const entries = fixAcl(acl, identities, options);
+    if (entries === undefined) return undefined;
+    const world = entries.reduce((all, { scheme, perms }) => (scheme === "world" ? all | perms : all), 0);
+    return permits({ entries, world }, permission, identities, options, path);
   }
 
   addressOf(session: bigint): string | undefined {
     const client = this.clientOf(session);
-    return client === undefined ? undefined : `${client.transport.address}:${client.transport.port}`;
+    return client === undefined ? undefined : endpointOf(client);
   }
 
   watchesOf(session: bigint, limit: number): readonly string[] {
@@ -275,25 +343,18 @@ class MemberView implements ConsolePort {
     }
   }
 
-  bypassesAuthentication(address: string): boolean {
-    const { base } = this.member;
-    return isLoopback(base.options.clientPortAddress) && !isLocalCaller(address) && hasAuthentication(base);
-  }
-
   permits(path: string, permission: number, identities: Identities): boolean {
     const { options } = this.member.base;
-    const required = options.enforceAuthSchemes;
-    if (required !== undefined && !identities.some(({ scheme }) => required.includes(scheme))) return false;
     const node = this.find(path);
-    return node !== undefined && permits(node.acl, permission, identities, options);
+    return node !== undefined && permits(node.acl, permission, identities, options, path);
   }
 
   *watchers(path: string): Generator<WatcherFacts> {
     for (const { watcher, path: at, kind } of this.member.base.tree.watches.at(path)) {
       // The member registers only its clients as watchers.
-      const { session, transport } = watcher as Client;
+      const { session } = watcher as Client;
       const id = session === undefined ? 0n : BigInt.asUintN(64, session.id);
-      yield { session: id, address: `${transport.address}:${transport.port}`, kind, path: at };
+      yield { session: id, address: endpointOf(watcher as Client), kind, path: at };
     }
   }
 
@@ -350,6 +411,11 @@ class TreeBusyError extends Error {
 const KINDS = Object.fromEntries(Object.entries(KIND).map(([name, kind]) => [kind, name])) as Readonly<
   Record<number, keyof typeof KIND>
 >;
+
+/** As Java prints it, without the leading slash. */
+function endpointOf({ transport }: Client): string {
+  return addressOf(transport).slice(1);
+}
 
 function factsOf(node: Znode): ZnodeFacts {
   const { name, kind, ttlMs, owner, wire, stat } = node;

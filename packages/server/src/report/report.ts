@@ -2,6 +2,7 @@
 
 import type { Member } from "../member/member.ts";
 import type { Runtime } from "../runtime-interfaces.ts";
+import type { ClientHosts } from "./admission.ts";
 import { type Host, THIS_HOST } from "./system-info.ts";
 
 /** The default of ZooTrace in ZooKeeper. Nothing here depends on the mask; it is kept for tools that ask for it. */
@@ -14,6 +15,7 @@ export class Report {
   /** The port in use. It is known once the listener listens. */
   clientPort: number;
   secureClientPort = -1;
+  clientHosts: ClientHosts = { plain: undefined, secure: undefined };
   /** How many TLS handshakes of clients are under way. */
   outstandingHandshakes: () => number = () => 0;
   /** When the first of the certificates and CRLs for clients expires, by the wall clock. Infinity without TLS. */

@@ -2,23 +2,11 @@
  * Changes the run-time limits for an operator whom the admin port has authorised. The write goes through a session of
  * `super` within the process. So no limit can lock the operator out, and a leader of any release can decide it.
  */
-import {
-  type Codec,
-  connectRequest,
-  ErrorCode,
-  errorName,
-  JuteReader,
-  JuteWriter,
-  OpCode,
-  READ_ACL,
-  requestCodecs,
-} from "@rookery/protocol/client";
-import { getDataResponse, type RequestOf, type RequestOpCode } from "@rookery/protocol/internal";
-import type { Identity } from "@rookery/tree";
+import { ErrorCode, errorName, OpCode, READ_ACL } from "@rookery/protocol/client";
+import { getDataResponse } from "@rookery/protocol/internal";
 import { changeLimits, isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits } from "../limits-document.ts";
-import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
-import type { Transport } from "../runtime-interfaces.ts";
+import { OwnSession, RequestTooLargeError, SessionLostError } from "./own-session.ts";
 
 /** How often a change is tried when it conflicts with another, and its total timeout in milliseconds. */
 const ATTEMPTS = 10;
@@ -28,18 +16,19 @@ const LOST = "the server is not serving, or the change timed out; it may have be
 /** Rejects with a `LimitsError` if the change is not allowed, and with another error if it could not be written. */
 export async function setLimits(member: Member, target: unknown, changes: unknown): Promise<LimitsDocument> {
   changeLimits({}, target, changes);
-  const session = new OwnSession(member);
+  const session = new OwnSession(member, "127.0.0.1", [{ scheme: "super", id: "" }]);
   const timer = member.base.runtime.after(TIMEOUT_MS, () => session.destroy());
   try {
     await session.open();
     const limits = await write(session, member.liveLimits.limits, target, changes);
     member.base.turn.run(() => member.pollLimits());
     return limits;
+  } catch (error) {
+    if (error instanceof RequestTooLargeError) throw new Error("the limits would be longer than jute.maxbuffer");
+    throw error instanceof SessionLostError ? new Error(LOST) : error;
   } finally {
-    // A session that cannot be closed expires.
-    await session.ask(OpCode.closeSession, undefined).catch(() => {});
+    await session.close();
     timer.stop();
-    session.destroy();
   }
 }
 
@@ -58,92 +47,11 @@ async function write(
     const stored = found?.data ?? null;
     const limits = changeLimits(isWellFormed(stored) ? readLimits(stored).limits : inForce, target, changes);
     const data = Buffer.from(JSON.stringify(limits));
-    if (data.length + 100 > session.bytesMax) throw new Error("the limits would be longer than jute.maxbuffer");
     const { code } = await (found === undefined
       ? session.ask(OpCode.create, { path, data, acl: READ_ACL, flags: 0 })
       : session.ask(OpCode.setData, { path, data, version: found.stat.version }));
     if (code === ErrorCode.OK) return limits;
     const isRace = code === ErrorCode.BADVERSION || code === ErrorCode.NODEEXISTS || code === ErrorCode.NONODE;
     if (!isRace || attempt === ATTEMPTS) throw new Error(`${path} could not be written: ${errorName(code) ?? code}`);
-  }
-}
-
-/** A connection without a socket, with one request at a time. */
-class OwnSession implements Transport {
-  readonly address = "127.0.0.1";
-  readonly port = 0;
-  readonly identities: readonly Identity[];
-  readonly bytesMax: number;
-  private readonly client: Client;
-  private awaited: { resolve(frame: Buffer): void; reject(error: Error): void } | undefined;
-  private received = Buffer.alloc(0);
-  private xid = 0;
-
-  constructor(private readonly member: Member) {
-    const { enforceAuthSchemes = [], frameBytesMax } = member.base.options;
-    this.identities = [
-      { scheme: "super", id: "" },
-      ...enforceAuthSchemes.map((scheme) => ({ scheme, id: "admin-port" })),
-    ];
-    this.bytesMax = frameBytesMax;
-    this.client = member.connections.accept(this);
-  }
-
-  async open(): Promise<void> {
-    const record = {
-      protocolVersion: 0,
-      lastZxidSeen: 0n,
-      timeoutMs: TIMEOUT_MS,
-      sessionId: 0n,
-      password: new Uint8Array(16),
-      readOnly: false,
-    };
-    await this.send((out) => connectRequest.encode(out, record));
-  }
-
-  async ask<O extends RequestOpCode>(opcode: O, record: RequestOf<O>): Promise<{ code: number; body: JuteReader }> {
-    const reply = await this.send((out) => {
-      out.int(++this.xid);
-      out.int(opcode);
-      (requestCodecs[opcode] as Codec<unknown>).encode(out, record);
-    });
-    return { code: reply.readInt32BE(12), body: new JuteReader(reply, 16) };
-  }
-
-  private send(encode: (out: JuteWriter) => void): Promise<Buffer> {
-    const { member, client } = this;
-    if (client.state === "closed" || member.base.isEnding) return Promise.reject(new Error(LOST));
-    const out = new JuteWriter();
-    encode(out);
-    const frame = out.take();
-    return new Promise((resolve, reject) => {
-      this.awaited = { resolve, reject };
-      member.pump.begin(client);
-      member.pump.receive(client, frame, 0, frame.length);
-      member.pump.end(client);
-    });
-  }
-
-  write(bytes: Buffer): boolean {
-    this.received = Buffer.concat([this.received, bytes]);
-    if (this.received.length < 4 || this.received.length < 4 + this.received.readInt32BE(0)) return true;
-    this.awaited?.resolve(this.received.subarray(4));
-    this.received = Buffer.alloc(0);
-    return true;
-  }
-
-  pendingBytes(): number {
-    return 0;
-  }
-
-  resume(): void {}
-
-  end(): void {
-    this.destroy();
-  }
-
-  destroy(): void {
-    this.member.connections.closed(this.client);
-    this.awaited?.reject(new Error(LOST));
   }
 }

@@ -47,9 +47,13 @@ export class Authentication {
   }
 
   /** Whether the connection has authenticated as the operator demands. */
-  isSatisfied({ identities }: Client): boolean {
+  isSatisfied({ identities, transport }: Client): boolean {
     const schemes = this.base.options.enforceAuthSchemes;
-    return schemes === undefined || identities.some(({ scheme }) => schemes.includes(scheme));
+    return (
+      schemes === undefined ||
+      transport.isAdmitted === true ||
+      identities.some(({ scheme }) => schemes.includes(scheme))
+    );
   }
 
   /** Like {@link isSatisfied}. If not, the client gets an error, and the connection is closed. */
