@@ -1,6 +1,6 @@
 /** What all screens share: the navigation, the logged-in user, and whether the server answers. */
-import type { StateAnswer } from "@rookery/admin/internal/console";
-import { useEffect, useState } from "preact/hooks";
+import type { LoginAnswer } from "@rookery/admin/internal/console";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { CapacityScreen } from "./capacity/capacity.tsx";
 import { EnsembleScreen } from "./ensemble/ensemble.tsx";
 import { Keys } from "./keys.tsx";
@@ -8,7 +8,8 @@ import { LimitsScreen } from "./limits/limits.tsx";
 import { LoadScreen } from "./load/load.tsx";
 import { SessionsScreen } from "./sessions/sessions.tsx";
 import { hashOf, type Screen, useAddress } from "./shared/address.ts";
-import { get, useLostSince } from "./shared/server.ts";
+import { useLostSince, usePoll } from "./shared/poll.ts";
+import { get } from "./shared/server.ts";
 import { Login, setUser } from "./shared/user.tsx";
 import { exact, span } from "./shared/words.ts";
 import { TreeScreen } from "./tree/tree.tsx";
@@ -22,6 +23,8 @@ const SCREENS: readonly (readonly [Screen, string])[] = [
   ["capacity", "Capacity"],
 ];
 
+const LOGIN_POLL_MS = 2000;
+
 export function App() {
   const address = useAddress();
   const { screen, path } = address;
@@ -30,12 +33,11 @@ export function App() {
     const name = SCREENS.find(([each]) => each === screen)?.[1];
     document.title = `${path ?? name} – Rookery ${location.host}`;
   }, [screen, path]);
-  useEffect(() => {
-    get<StateAnswer>("state").then(
-      ({ user }) => setUser(user),
-      () => {},
-    );
-  }, []);
+  // Another tab may log in or out, and a login ends when the server restarts.
+  const { data: login } = usePoll("login", LOGIN_POLL_MS, (signal) => get<LoginAnswer>("login", {}, signal));
+  useLayoutEffect(() => {
+    if (login !== undefined) setUser(login.user);
+  }, [login]);
   return (
     <div class={lostSince === undefined ? "app" : "app lost"}>
       <header class="top">

@@ -2,7 +2,8 @@
 import type { ServerState, StateAnswer } from "@rookery/admin/internal/console";
 import type { ComponentChildren } from "preact";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
-import { get, usePoll } from "../shared/server.ts";
+import { usePoll } from "../shared/poll.ts";
+import { get } from "../shared/server.ts";
 import { useNarrow } from "../shared/use-narrow.ts";
 import { ago, bytes, count, counted, exact, millis, span } from "../shared/words.ts";
 import { Timeline } from "./timeline.tsx";

@@ -71,7 +71,7 @@ export function Timeline({ servers, reigns, marks, since, now }: StateAnswer) {
                 .filter(({ leader, to }) => leader === id && (to ?? now) > from)
                 .map((reign) => {
                   const end = reign.to ?? now;
-                  const title = `Server ${id} led for ${span(end - reign.from)} from ${clock(reign.from, now, true)}, epoch ${reign.epoch}`;
+                  const title = `This server saw server ${id} lead for ${span(end - reign.from)} from ${clock(reign.from, now, true)}, epoch ${reign.epoch}`;
                   return (
                     <span
                       key={reign.from}

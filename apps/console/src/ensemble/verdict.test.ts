@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 const NOW = new Date(2026, 0, 5, 14, 30).getTime();
-const WELL = { behindMs: 0, freeBytes: 1e12 } as ServerMetrics;
+const WELL = { behindMs: 0, freeBytes: 1e12, leadsSince: NOW - 3 * 3_600_000 } as ServerMetrics;
 const NONE = { failures: 0, configured: 1, reasons: [] };
 
 function ensemble(...roles: readonly (ServerState["role"] | Partial<ServerState>)[]): StateAnswer {
@@ -12,8 +12,7 @@ function ensemble(...roles: readonly (ServerState["role"] | Partial<ServerState>
     const plain = { id: at + 1, host: "h", port: 1, voter: true, problem: undefined, silentSince: undefined };
     return { ...plain, figures: WELL, role: undefined, ...said };
   });
-  const reigns = [{ leader: 2, epoch: 1, from: NOW - 3 * 3_600_000, to: undefined }];
-  return { servers, reigns, now: NOW } as unknown as StateAnswer;
+  return { servers, now: NOW } as unknown as StateAnswer;
 }
 
 describe("the health summary", () => {

@@ -14,11 +14,10 @@ const LOW_DISK_BYTES = 1e9;
 
 export function verdictOf({
   servers,
-  reigns,
   now,
   why: reported,
   tolerance,
-}: Pick<StateAnswer, "servers" | "reigns" | "now" | "why" | "tolerance">): Verdict {
+}: Pick<StateAnswer, "servers" | "now" | "why" | "tolerance">): Verdict {
   const voters = servers.filter(({ voter }) => voter);
   const quorum = Math.floor(voters.length / 2) + 1;
   const answering = servers.filter(({ role }) => role !== undefined);
@@ -47,9 +46,10 @@ export function verdictOf({
     const advice = reported === undefined ? [] : [adviceIn(reported)].filter(Boolean);
     return { state: "broken", text, more: [`${effect} A quorum needs ${quorum}.`, ...more, ...advice] };
   }
-  const reign = reigns.at(-1);
-  const since = reign?.leader === leader.id ? ` for ${span(now - reign.from)}` : "";
-  // The metrics of a server that does not serve are its last ones.
+  // This server may have started after the election, so only the leader knows how long it has led.
+  const { leadsSince } = leader.figures ?? {};
+  const since = leadsSince === undefined ? "" : ` for ${span(now - leadsSince)}`;
+  // A server that does not serve does not know its lag.
   const behind = answering.filter(({ role, figures }) => role !== "not serving" && (figures?.behindMs ?? 0) > 0);
   const isKnown = unserved.length === 0 && answering.every(({ figures }) => figures !== undefined);
   const lag =

@@ -2,8 +2,10 @@
 import type { LimitsAnswer, SetLimitsRequest } from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
-import { get, post, usePoll } from "../shared/server.ts";
+import { usePoll } from "../shared/poll.ts";
+import { get, post } from "../shared/server.ts";
 import { useChange } from "../tree/change.tsx";
+import { withoutPort } from "./target.ts";
 
 const POLL_MS = 3000;
 const OF_CLIENTS = ["requestsPerSecond", "bytesPerSecond", "watches", "ephemerals", "connections"];
@@ -97,7 +99,10 @@ function LimitForm({ isBusy, send }: { readonly isBusy: boolean; readonly send: 
   const name = names.includes(chosen) ? chosen : (names[0] as string);
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    send({ target: kind === "server" ? kind : `${kind}:${who.trim()}`, limits: { [name]: value.trim() } });
+    send({
+      target: kind === "server" ? kind : `${kind}:${kind === "address" ? withoutPort(who.trim()) : who.trim()}`,
+      limits: { [name]: value.trim() },
+    });
   };
   return (
     <form class="create" onSubmit={submit}>

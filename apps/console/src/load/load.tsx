@@ -4,7 +4,8 @@ import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import { type Address, go, hashOf, treeHash } from "../shared/address.ts";
 import { Loading, Problem } from "../shared/notes.tsx";
-import { get, usePoll } from "../shared/server.ts";
+import { usePoll } from "../shared/poll.ts";
+import { get } from "../shared/server.ts";
 import { bytes, clock, count, exact, millis, span } from "../shared/words.ts";
 import { Chart } from "./chart.tsx";
 
@@ -149,8 +150,8 @@ function axisNumber(value: number): string {
 }
 
 function TopRankings() {
-  const { data } = usePoll("top", TOP_MS, (signal) => get<TopAnswer>("top", {}, signal));
-  if (data === undefined) return null;
+  const { data, problem } = usePoll("top", TOP_MS, (signal) => get<TopAnswer>("top", {}, signal));
+  if (data === undefined) return problem === undefined ? null : <Problem error={problem} />;
   const { now, paths, slow, sessions, watched, heaviest, largest, heaviestAt } = data;
   const counted = heaviestAt === undefined || now - heaviestAt < 60_000 ? "" : `, ${span(now - heaviestAt)} ago`;
   return (

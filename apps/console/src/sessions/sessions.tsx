@@ -4,8 +4,9 @@ import { useState } from "preact/hooks";
 import { type Address, go, hashOf, treeHash } from "../shared/address.ts";
 import { useFocusReturn } from "../shared/focus.ts";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
-import { get, post, usePoll } from "../shared/server.ts";
-import { useLoggedIn } from "../shared/user.tsx";
+import { usePoll } from "../shared/poll.ts";
+import { get, post } from "../shared/server.ts";
+import { withLogin } from "../shared/user.tsx";
 import { ago, count, counted, exact, span } from "../shared/words.ts";
 import { Confirm, useChange } from "../tree/change.tsx";
 
@@ -35,8 +36,12 @@ export function SessionsScreen({ address: { query } }: { readonly address: Addre
         </header>
         {data === undefined &&
           (problem === undefined ? <Loading shown={isSlow} what="the sessions" /> : <Problem error={problem} />)}
-        {data !== undefined && data.sessions.length === 0 && (
-          <Empty>{find === "" ? "No client is connected." : `No session has “${find}” in its address or id.`}</Empty>
+        {data !== undefined && data.sessions.length === 0 && <Empty>{nothingFound(data, find)}</Empty>}
+        {data !== undefined && find !== "" && data.unsearched.length > 0 && (
+          <p>
+            Only a client's own server knows its address. Search also in the console of{" "}
+            {data.unsearched.map(({ id, host }) => `server ${id} (${host})`).join(" and of ")}.
+          </p>
         )}
         {data !== undefined && data.sessions.length > 0 && <Table {...data} open={id} find={find} />}
         {data?.sessions.some(({ address }) => address === undefined) === true && (
@@ -52,6 +57,13 @@ export function SessionsScreen({ address: { query } }: { readonly address: Addre
       {id !== undefined && <SessionPanel key={id} id={id} find={find} onEnded={again} />}
     </main>
   );
+}
+
+function nothingFound({ unsearched }: SessionsAnswer, find: string): string {
+  if (find === "") return "No client is connected.";
+  return unsearched.length === 0
+    ? `No session has “${find}” in its address or id.`
+    : `No client of this server has “${find}” in its address or session id.`;
 }
 
 function summary({ total, sessions }: SessionsAnswer): string {
@@ -141,7 +153,7 @@ interface PanelProps {
 function SessionPanel({ id, find, onEnded }: PanelProps) {
   const [isEnding, setEnding] = useState(false);
   const button = useFocusReturn(isEnding);
-  const begin = useLoggedIn(`end ${id}`, () => setEnding(true));
+  const begin = () => withLogin(() => setEnding(true));
   const { data, problem, isSlow } = usePoll(`session ${id}`, POLL_MS, (signal) =>
     get<SessionAnswer>("session", { id }, signal),
   );

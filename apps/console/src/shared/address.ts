@@ -1,5 +1,6 @@
 /** The page's routing. Every view has a URL that can be shared, and a znode's path appears in it unchanged. */
-import { useEffect, useState } from "preact/hooks";
+import { Store, useStore } from "./store.ts";
+import { mayLeave } from "./unsaved.ts";
 
 export type Screen = "ensemble" | "load" | "tree" | "sessions" | "limits" | "capacity";
 
@@ -44,14 +45,18 @@ export function go(hash: string, replace = false): void {
   }
 }
 
+const shown = new Store(addressOf(location.hash));
+let shownUrl = location.href;
+
+addEventListener("hashchange", () => {
+  if (location.href === shownUrl) return;
+  if (!mayLeave()) return history.replaceState(null, "", shownUrl);
+  shownUrl = location.href;
+  shown.set(addressOf(location.hash));
+});
+
 export function useAddress(): Address {
-  const [address, setAddress] = useState(() => addressOf(location.hash));
-  useEffect(() => {
-    const onChange = () => setAddress(addressOf(location.hash));
-    addEventListener("hashchange", onChange);
-    return () => removeEventListener("hashchange", onChange);
-  }, []);
-  return address;
+  return useStore(shown);
 }
 
 function split(text: string, at: string): readonly [string, string] {

@@ -15,7 +15,7 @@ export function Empty({ children }: { readonly children: ComponentChildren }) {
   return <p class="note quiet">{children}</p>;
 }
 
-const NEEDS_LOGIN: ReadonlySet<string> = new Set(["login", "denied"]);
+const NEEDS_LOGIN: ReadonlySet<string> = new Set(["login", "not admitted", "denied"]);
 
 export function Problem({ error }: { readonly error: Error }) {
   const user = useUser();
@@ -28,12 +28,13 @@ export function Problem({ error }: { readonly error: Error }) {
       </p>
     );
   const isLook = error instanceof Refused && error.refusal.code !== "failed";
+  const code = error instanceof Refused ? error.refusal.code : "";
   return (
     <p class="note" role="alert">
       <span class={isLook ? "look" : "broken"}>{isLook ? "▲" : "■"}</span> {error.message}{" "}
-      {error instanceof Refused && user === undefined && NEEDS_LOGIN.has(error.refusal.code) && (
+      {NEEDS_LOGIN.has(code) && (
         <button type="button" onClick={askForLogin}>
-          Log in
+          {user === undefined ? "Log in" : "Use other credentials"}
         </button>
       )}
     </p>

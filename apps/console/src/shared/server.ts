@@ -1,6 +1,5 @@
-/** Sends requests to the server, and tracks since when it has been unreachable. */
+/** Sends requests to the server. */
 import { CONSOLE_HEADER, type Refusal } from "@rookery/admin/internal/console";
-import { useEffect, useRef, useState } from "preact/hooks";
 
 /** The server answered, and refused. */
 export class Refused extends Error {
@@ -19,28 +18,7 @@ export class Lost extends Error {
 }
 
 const TIMEOUT_MS = 15_000;
-
-/** Since when the server has been unreachable, by this machine's clock; undefined while it answers. */
-let lostSince: number | undefined;
-const listeners = new Set<() => void>();
-
-function recordReachability(answers: boolean): void {
-  const before = lostSince;
-  lostSince = answers ? undefined : (lostSince ?? Date.now());
-  if (before !== lostSince) {
-    for (const listener of listeners) listener();
-  }
-}
-
-export function useLostSince(): number | undefined {
-  const [since, setSince] = useState(lostSince);
-  useEffect(() => {
-    const listener = () => setSince(lostSince);
-    listeners.add(listener);
-    return () => void listeners.delete(listener);
-  }, []);
-  return since;
-}
+const NO_ANSWER = "The server does not answer.";
 
 export async function get<T>(
   name: string,
@@ -59,21 +37,24 @@ export async function post<T>(name: string, body: unknown = {}, signal?: AbortSi
 async function ask<T>(what: string, request: RequestInit, signal: AbortSignal | undefined): Promise<T> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   let response: Response;
+  let text: string;
   try {
     response = await fetch(`console/api/${what}`, {
       ...request,
       signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
     });
-  } catch (error) {
-    if (signal?.aborted) throw error;
-    recordReachability(false);
-    throw new Lost("The server does not answer.");
+    text = await response.text();
+  } catch {
+    throw new Lost(NO_ANSWER);
   }
-  recordReachability(true);
-  // A body that is not JSON did not come from the console: the request was too long, or a proxy answered.
-  const answer: unknown = await response
-    .json()
-    .catch(() => ({ error: `The server refused this (HTTP ${response.status}).` }));
+  let answer: unknown;
+  try {
+    answer = JSON.parse(text);
+  } catch {
+    // The body did not come from the console. A proxy has refused the request, or cannot reach the server.
+    if (response.ok || response.status >= 500) throw new Lost(NO_ANSWER);
+    answer = { error: `The server refused this (HTTP ${response.status}).` };
+  }
   if (!response.ok) throw new Refused(refusalIn(answer));
   return answer as T;
 }
@@ -81,70 +62,4 @@ async function ask<T>(what: string, request: RequestInit, signal: AbortSignal | 
 function refusalIn(answer: unknown): Refusal {
   const { error = "The server refused this.", code = "failed" } = (answer ?? {}) as Partial<Refusal>;
   return { ...(answer as object), error, code };
-}
-
-export interface Polled<T> {
-  /** The last answer, also while the next ones fail. */
-  readonly data: T | undefined;
-  readonly problem: Error | undefined;
-  /** No answer has come yet, for long enough to show a loading note. */
-  readonly isSlow: boolean;
-  again(): void;
-}
-
-const SLOW_MS = 300;
-
-/**
- * Polls now, and then at an interval while the tab is visible. `key` identifies the request: when it changes, the old
- * answer is discarded.
- */
-export function usePoll<T>(key: string, everyMs: number, question: (signal: AbortSignal) => Promise<T>): Polled<T> {
-  const [state, setState] = useState<{ key: string; data?: T; problem?: Error | undefined }>({ key });
-  const [isSlow, setSlow] = useState(false);
-  const asking = useRef(question);
-  asking.current = question;
-  const kick = useRef(() => {});
-  useEffect(() => {
-    const ending = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    let isBusy = false;
-    const slow = setTimeout(() => setSlow(true), SLOW_MS);
-    const run = async () => {
-      clearTimeout(timer);
-      if (isBusy || ending.signal.aborted || document.hidden) return;
-      isBusy = true;
-      try {
-        const data = await asking.current(ending.signal);
-        if (!ending.signal.aborted) setState({ key, data });
-      } catch (problem) {
-        if (!ending.signal.aborted)
-          setState((before) =>
-            before.key === key ? { ...before, problem: problem as Error } : { key, problem: problem as Error },
-          );
-      }
-      isBusy = false;
-      if (ending.signal.aborted) return;
-      clearTimeout(slow);
-      setSlow(false);
-      timer = setTimeout(run, everyMs);
-    };
-    kick.current = () => void run();
-    const onVisible = () => void run();
-    document.addEventListener("visibilitychange", onVisible);
-    void run();
-    return () => {
-      ending.abort();
-      clearTimeout(timer);
-      clearTimeout(slow);
-      setSlow(false);
-      document.removeEventListener("visibilitychange", onVisible);
-    };
-  }, [key, everyMs]);
-  const current = state.key === key ? state : { key };
-  return {
-    data: current.data,
-    problem: current.problem,
-    isSlow: isSlow && current.data === undefined,
-    again: () => kick.current(),
-  };
 }

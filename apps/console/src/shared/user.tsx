@@ -1,61 +1,41 @@
 /** Who is logged in, and the form for it. */
-import { useEffect, useRef, useState } from "preact/hooks";
+import type { LoginAnswer } from "@rookery/admin/internal/console";
+import { useRef, useState } from "preact/hooks";
 import { post } from "./server.ts";
+import { Store, useStore } from "./store.ts";
 
-let user: string | undefined;
-const listeners = new Set<() => void>();
+/** It changes only by the server's answers. */
+const user = new Store<string | undefined>(undefined);
 
 export function setUser(name: string | undefined): void {
-  if (name === user) return;
-  user = name;
-  for (const listener of listeners) listener();
+  user.set(name);
 }
 
 export function useUser(): string | undefined {
-  const [name, setName] = useState(user);
-  useEffect(() => {
-    const listener = () => setName(user);
-    listeners.add(listener);
-    listener();
-    return () => void listeners.delete(listener);
-  }, []);
-  return name;
+  return useStore(user);
 }
 
-let openLogin: () => void = () => {};
-/** The action that waits for the user to log in. */
-let wanted: string | undefined;
+let openLogin: (onEnd: (isLoggedIn: boolean) => void) => void = () => {};
 
-/** Opens the login form. */
-export function askForLogin(): void {
-  openLogin();
+/** Opens the login form. Resolves to false if the user cancels it. */
+export function askForLogin(): Promise<boolean> {
+  return new Promise((resolve) => openLogin(resolve));
 }
 
-/**
- * Runs a button's action that needs authentication. If nobody is logged in, it asks for credentials and then goes on.
- * The page is rebuilt for another user, so `name` identifies the button; it must be unique on the page.
- */
-export function useLoggedIn(name: string, act: () => void): () => void {
-  const current = useUser();
-  const latest = useRef(act);
-  latest.current = act;
-  useEffect(() => {
-    if (current === undefined || wanted !== name) return;
-    wanted = undefined;
-    latest.current();
-  }, [current, name]);
-  return () => {
-    if (current !== undefined) return act();
-    wanted = name;
-    askForLogin();
-  };
+/** Runs an action that needs authentication. If nobody is logged in, it asks for credentials and then goes on. */
+export async function withLogin(act: () => void): Promise<void> {
+  if (user.get() !== undefined || (await askForLogin())) act();
 }
 
 export function Login() {
   const name = useUser();
   const dialog = useRef<HTMLDialogElement>(null);
   const [problem, setProblem] = useState<string>();
-  openLogin = () => {
+  const [isStuck, setStuck] = useState(false);
+  const onEnd = useRef<(isLoggedIn: boolean) => void>(() => {});
+  openLogin = (given) => {
+    onEnd.current(false);
+    onEnd.current = given;
     setProblem(undefined);
     if (dialog.current?.open === false) dialog.current.showModal();
   };
@@ -64,54 +44,53 @@ export function Login() {
     const form = event.currentTarget as HTMLFormElement;
     const fields = new FormData(form);
     try {
-      const answer = await post<{ user: string }>("login", {
+      const answer = await post<LoginAnswer>("login", {
         user: fields.get("user"),
         password: fields.get("password"),
       });
       setUser(answer.user);
       form.reset();
       dialog.current?.close();
+      setStuck(false);
+      onEnd.current(true);
     } catch (error) {
       setProblem((error as Error).message);
     }
   };
-  useEffect(() => {
-    const forget = () => {
-      wanted = undefined;
-    };
-    addEventListener("hashchange", forget);
-    return () => removeEventListener("hashchange", forget);
-  }, []);
   const leave = async () => {
-    await post("logout").catch(() => {});
-    setUser(undefined);
+    try {
+      await post("logout");
+      setUser(undefined);
+      setStuck(false);
+    } catch {
+      setStuck(true);
+    }
   };
   return (
     <div class="login">
       {name === undefined ? (
-        <button type="button" onClick={() => openLogin()}>
+        <button type="button" onClick={askForLogin}>
           Log in
         </button>
       ) : (
         <>
-          <span title="Your digest credentials">{name}</span>
+          {isStuck && (
+            <span class="broken" role="alert">
+              ■ Logout failed: you are still logged in.
+            </span>
+          )}
+          <span title="Your credentials">{name}</span>
           <button type="button" onClick={leave}>
             Log out
           </button>
         </>
       )}
-      <dialog
-        ref={dialog}
-        aria-labelledby="login-title"
-        onClose={() => {
-          if (user === undefined) wanted = undefined;
-        }}
-      >
+      <dialog ref={dialog} aria-labelledby="login-title" onClose={() => onEnd.current(false)}>
         <form onSubmit={onSubmit}>
           <h2 id="login-title">Log in</h2>
           <p>
-            Changes need a login. It is the user and password of ZooKeeper's scheme <code>digest</code>; what they may
-            do, the ACL of each znode says.
+            Changes need a login. Enter a user and password of the scheme <code>digest</code>, or of the server's JAAS
+            file. Each znode's ACL decides what that user may do.
           </p>
           <label>
             User

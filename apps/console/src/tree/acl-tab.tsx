@@ -1,38 +1,41 @@
 /** Who may do what with a znode, in words, and a form to change it. */
-import type { AclEntry, AclRequest, ZnodeAnswer } from "@rookery/admin/internal/console";
+import type { AclEntry, AclRequest, ZnodeAnswer, ZnodeState } from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { useFocusReturn } from "../shared/focus.ts";
-import { Empty } from "../shared/notes.tsx";
 import { post } from "../shared/server.ts";
-import { useLoggedIn } from "../shared/user.tsx";
+import { useUnsaved } from "../shared/unsaved.ts";
+import { withLogin } from "../shared/user.tsx";
 import { ALL, identityText, PERMISSIONS, permissionsText } from "./acl-words.ts";
-import { Confirm, useChange } from "./change.tsx";
+import { Choices, Confirm, Conflict, useBase, useChange } from "./change.tsx";
 
 export interface AclTabProps {
-  readonly znode: ZnodeAnswer;
-  onDone(path: string): void;
+  readonly path: string;
+  /** Undefined while the znode cannot be shown. */
+  readonly znode: ZnodeAnswer | undefined;
+  onDone(): void;
 }
 
-export function AclTab({ znode, onDone }: AclTabProps) {
-  const { path, acl, stat } = znode;
-  const [edited, setEdited] = useState<{ readonly acl: readonly AclEntry[]; readonly aversion: number }>();
-  const button = useFocusReturn(edited !== undefined);
-  const edit = useLoggedIn(`ACL of ${path}`, () => {
-    if (acl !== undefined) setEdited({ acl, aversion: stat.aversion });
-  });
-  if (acl === undefined) return <Empty>The ACL does not allow you to see it. Try other credentials.</Empty>;
-  if (edited !== undefined)
+export function AclTab({ path, znode, onDone }: AclTabProps) {
+  const [isEditing, setEditing] = useState(false);
+  const [base, rebase] = useBase<ZnodeState>(isEditing, znode);
+  const button = useFocusReturn(isEditing);
+  const edit = () => withLogin(() => setEditing(true));
+  if (base !== undefined)
     return (
       <AclEditor
         path={path}
-        {...edited}
-        onCancel={() => setEdited(undefined)}
+        base={base}
+        isReadable={znode !== undefined}
+        onRebase={rebase}
+        onCancel={() => setEditing(false)}
         onDone={() => {
-          setEdited(undefined);
-          onDone(path);
+          setEditing(false);
+          onDone();
         }}
       />
     );
+  if (znode === undefined) return null;
+  const { acl } = znode;
   return (
     <section class="acl">
       <p class="actions">
@@ -40,24 +43,7 @@ export function AclTab({ znode, onDone }: AclTabProps) {
           Edit …
         </button>
       </p>
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Who</th>
-            <th scope="col">May</th>
-          </tr>
-        </thead>
-        <tbody>
-          {acl.map((entry) => (
-            <tr key={`${entry.scheme}:${entry.id}`}>
-              <td title={`${entry.scheme}:${entry.id}`}>{identityText(entry)}</td>
-              <td title={PERMISSIONS.map(([bit, , letter]) => ((entry.perms & bit) === 0 ? "" : letter)).join("")}>
-                {permissionsText(entry.perms)}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <AclTable acl={acl} />
       {acl.some(({ scheme, perms }) => scheme === "world" && perms === ALL) && (
         <p class="quiet">Every client that reaches the server may change this znode.</p>
       )}
@@ -65,29 +51,76 @@ export function AclTab({ znode, onDone }: AclTabProps) {
   );
 }
 
+function AclTable({ acl }: { readonly acl: readonly AclEntry[] }) {
+  return (
+    <table>
+      <thead>
+        <tr>
+          <th scope="col">Who</th>
+          <th scope="col">May</th>
+        </tr>
+      </thead>
+      <tbody>
+        {acl.map((entry) => (
+          <tr key={`${entry.scheme}:${entry.id}`}>
+            <td title={`${entry.scheme}:${entry.id}`}>{identityText(entry)}</td>
+            <td title={PERMISSIONS.map(([bit, , letter]) => ((entry.perms & bit) === 0 ? "" : letter)).join("")}>
+              {permissionsText(entry.perms)}
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
 interface EditorProps {
   readonly path: string;
-  readonly acl: readonly AclEntry[];
-  readonly aversion: number;
+  readonly base: ZnodeState;
+  readonly isReadable: boolean;
+  onRebase(base: ZnodeState): void;
   onDone(): void;
   onCancel(): void;
 }
 
-function AclEditor({ path, acl, aversion, onDone, onCancel }: EditorProps) {
-  const [entries, setEntries] = useState(acl);
+function AclEditor({ path, base, isReadable, onRebase, onDone, onCancel }: EditorProps) {
+  const { czxid, aversion } = base.stat;
+  const [entries, setAll] = useState(base.acl);
   const change = useChange();
+  const theirs = change.refusal?.current;
+  const isWarned = change.refusal?.code === "unconfirmed";
+  const isUnsaved = entries !== base.acl;
+  useUnsaved(isUnsaved);
+  // A warning holds only for the entries that it was about.
+  const setEntries = (next: readonly AclEntry[]) => {
+    setAll(next);
+    if (isWarned) change.forget();
+  };
   const put = (at: number, part: Partial<AclEntry>) =>
     setEntries(entries.map((entry, each) => (each === at ? { ...entry, ...part } : entry)));
   const save = (event: SubmitEvent) => {
     event.preventDefault();
-    const request: AclRequest = { path, acl: entries, aversion };
+    const request: AclRequest = { path, acl: entries, czxid, aversion, isConfirmed: isWarned };
     void change.run(async () => {
       await post("acl", request);
       onDone();
     });
   };
+  if (!isReadable && !isUnsaved) return null;
   return (
     <form class="acl-editor" onSubmit={save}>
+      {theirs !== undefined && (
+        <Conflict mine={base.stat} theirs={theirs.stat}>
+          <AclTable acl={theirs.acl} />
+          <Choices
+            onChoose={(whose) => {
+              onRebase(theirs);
+              change.forget();
+              if (whose === "theirs") setAll(theirs.acl);
+            }}
+          />
+        </Conflict>
+      )}
       {entries.map((entry, at) => (
         <fieldset key={at}>
           <legend class="hidden">Entry {at + 1}</legend>
@@ -129,11 +162,13 @@ function AclEditor({ path, acl, aversion, onDone, onCancel }: EditorProps) {
         Ids: <code>world anyone</code>, <code>auth</code> with none for your own login, <code>ip 10.0.0.0/8</code>,{" "}
         <code>digest user:hash</code>.
       </p>
-      <Confirm change={change} label="Save" onCancel={onCancel}>
-        {entries.some(({ perms }) => (perms & 16) !== 0)
-          ? `Replaces the ACL of ${path}, version ${aversion}. Znodes below keep theirs.`
-          : "Only the super user could change this ACL again."}
-      </Confirm>
+      {theirs === undefined && (
+        <Confirm change={change} label={isWarned ? "Save anyway" : "Save"} onCancel={onCancel}>
+          {entries.some(({ perms }) => (perms & 16) !== 0)
+            ? `Replaces the ACL of ${path}, version ${aversion}. Znodes below keep theirs.`
+            : "Only the super user could change this ACL again."}
+        </Confirm>
+      )}
     </form>
   );
 }

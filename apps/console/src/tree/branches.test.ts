@@ -3,14 +3,16 @@ import { describe, expect, it } from "vitest";
 import { ancestorsOf, Branches } from "./branches.ts";
 
 function page(path: string, names: string, total: number, next?: string): ChildrenAnswer {
-  const children = [...names].map(
-    (name): ZnodeRow => ({ name, kind: "persistent", bytes: 0, children: 1, version: 0, cversion: 0 }),
-  );
-  return { path, total, cversion: 0, children, next };
+  const row = (name: string): ZnodeRow => ({ name, kind: "persistent", bytes: 0, children: total, version: 0 });
+  return { path, parent: row(""), children: [...names].map(row), next };
 }
 
+/** Without the root, which is always the first line. */
 function shown(branches: Branches): string[] {
-  return branches.lines().map((line) => (line.kind === "znode" ? line.path : `${line.kind} of ${line.path}`));
+  return branches
+    .lines()
+    .slice(1)
+    .map((line) => (line.kind === "znode" ? line.path : `${line.kind} of ${line.path}`));
 }
 
 describe("the loaded part of the tree", () => {
@@ -22,17 +24,26 @@ describe("the loaded part of the tree", () => {
     expect(shown(branches)).toEqual(["/a", "/a/x", "/b", "more of /"]);
     branches.extend(page("/", "cd", 4));
     expect(shown(branches)).toEqual(["/a", "/a/x", "/b", "/c", "/d"]);
-    branches.remove("/a");
-    expect(shown(branches)).toEqual(["/b", "/c", "/d"]);
+    branches.close("/a");
+    expect(branches.get("/a")).toBeUndefined();
+    expect(shown(branches)).toEqual(["/a", "/b", "/c", "/d"]);
   });
 
   it("a refresh merges created and deleted children into the reloaded rows", () => {
     const branches = new Branches();
     branches.begin(page("/", "abcdefg", 9, "g"));
-    branches.refresh("b", page("/", "cCe", 9, "e"));
+    branches.refresh({ after: "b" }, page("/", "cCe", 9, "e"));
     expect(shown(branches)).toEqual(["/a", "/b", "/c", "/C", "/e", "/f", "/g", "more of /"]);
-    branches.refresh(undefined, page("/", "a", 1));
+    branches.refresh({ from: "" }, page("/", "a", 1));
     expect(shown(branches)).toEqual(["/a"]);
+  });
+
+  it("a refresh begins at the first row in view, also in a branch that is shown from the middle on", () => {
+    const branches = new Branches();
+    branches.begin(page("/", "mnop", 26, "p"), true);
+    const lines = branches.lines();
+    expect(branches.windowOf("/", lines)).toEqual({ start: { from: "m" }, rows: 4 });
+    expect(branches.windowOf("/", lines.slice(4))).toEqual({ start: { after: "n" }, rows: 2 });
   });
 
   it("`ancestorsOf` lists the ancestors of a path", () => {

@@ -7,12 +7,14 @@ import type { ChildrenAnswer, ZnodeRow } from "@rookery/admin/internal/console";
 export interface Branch {
   readonly rows: readonly ZnodeRow[];
   readonly total: number;
-  readonly cversion: number;
   /** The name after which the next page begins; undefined when all children are loaded. */
   readonly next: string | undefined;
   /** The first row is not the first child, because the user jumped to a name in the middle. */
   readonly isCut: boolean;
 }
+
+/** Where a page of children begins. */
+export type Start = { readonly after: string } | { readonly from: string };
 
 export type Line =
   | {
@@ -57,44 +59,47 @@ export class Branches {
   readonly open = new Set<string>(["/"]);
   private readonly branches = new Map<string, Branch>();
   private readonly problems = new Map<string, string>();
+  /** No branch has the root's row. */
+  private root: ZnodeRow = { name: "", kind: "persistent", bytes: 0, children: 0, version: 0 };
 
   get(path: string): Branch | undefined {
     return this.branches.get(path);
   }
 
   /** Replaces what was loaded of the branch with this page, which may begin in the middle. */
-  begin({ path, total, cversion, children, next }: ChildrenAnswer, isCut = false): void {
-    this.problems.delete(path);
-    this.branches.set(path, { rows: children, total, cversion, next, isCut });
+  begin(page: ChildrenAnswer, isCut = false): void {
+    this.put(page, page.children, page.next, isCut);
   }
 
   /** Appends the page after the last row. */
-  extend({ path, total, cversion, children, next }: ChildrenAnswer): void {
-    const before = this.branches.get(path);
-    if (before === undefined) return;
-    const rows = [...before.rows, ...children];
-    this.branches.set(path, { rows, total, cversion, next, isCut: before.isCut });
+  extend(page: ChildrenAnswer): void {
+    const before = this.branches.get(page.path);
+    if (before !== undefined) this.put(page, [...before.rows, ...page.children], page.next, before.isCut);
   }
 
   /**
-   * Merges a reloaded part of a branch, which begins after the row `after`, or at the first row. The rows in its range
-   * are replaced; later rows stay.
+   * Merges a reloaded part of a branch. The rows in its range are replaced, and the others stay. Returns the paths whose
+   * data has changed.
    */
-  refresh(after: string | undefined, { path, total, cversion, children, next }: ChildrenAnswer): void {
+  refresh(start: Start, page: ChildrenAnswer): readonly string[] {
+    const { path, children, next } = page;
     const before = this.branches.get(path);
-    if (before === undefined) return;
-    const from = after === undefined ? 0 : before.rows.findIndex(({ name }) => name === after) + 1;
-    const names = new Set(children.map(({ name }) => name));
-    const end = before.rows.findLastIndex(({ name }) => names.has(name));
+    if (before === undefined) return [];
+    const fresh = new Map(children.map((row) => [row.name, row]));
+    const from = "after" in start ? before.rows.findIndex(({ name }) => name === start.after) + 1 : 0;
+    const end = before.rows.findLastIndex(({ name }) => fresh.has(name));
+    const head = before.rows.slice(0, from).filter(({ name }) => !fresh.has(name));
     const rest = next === undefined || end < from ? [] : before.rows.slice(end + 1);
-    const rows = [...before.rows.slice(0, from), ...children, ...rest];
-    this.branches.set(path, {
-      rows,
-      total,
-      cversion,
-      next: rest.length === 0 ? next : before.next,
-      isCut: before.isCut,
-    });
+    this.put(page, [...head, ...children, ...rest], rest.length === 0 ? next : before.next, before.isCut);
+    return before.rows
+      .filter(({ name, version }) => (fresh.get(name)?.version ?? version) !== version)
+      .map(({ name }) => join(path, name));
+  }
+
+  private put({ path, parent }: ChildrenAnswer, rows: Branch["rows"], next: Branch["next"], isCut: boolean): void {
+    if (path === "/") this.root = parent;
+    this.problems.delete(path);
+    this.branches.set(path, { rows, total: parent.children, next, isCut });
   }
 
   fail(path: string, text: string): void {
@@ -102,33 +107,38 @@ export class Branches {
     this.problems.set(path, text);
   }
 
-  /** Updates a row's fields. */
-  update(path: string, change: Partial<ZnodeRow>): void {
-    const branch = this.branches.get(parentOf(path));
-    const at = branch?.rows.findIndex(({ name }) => name === nameOf(path)) ?? -1;
-    if (branch === undefined || at < 0) return;
-    const rows = branch.rows.slice();
-    rows[at] = { ...(rows[at] as ZnodeRow), ...change };
-    this.branches.set(parentOf(path), { ...branch, rows });
+  /** Forgets what was loaded below a znode, since nothing keeps it current any more. */
+  close(path: string): void {
+    const prefix = join(path, "");
+    for (const known of Array.from(this.open)) {
+      if (known !== path && !known.startsWith(prefix)) continue;
+      this.open.delete(known);
+      this.branches.delete(known);
+      this.problems.delete(known);
+    }
   }
 
-  /** Removes a deleted znode and its loaded descendants. */
-  remove(path: string): void {
-    const parent = this.branches.get(parentOf(path));
-    if (parent !== undefined) {
-      const rows = parent.rows.filter(({ name }) => name !== nameOf(path));
-      this.branches.set(parentOf(path), { ...parent, rows, total: Math.max(0, parent.total - 1) });
-    }
-    for (const known of Array.from(this.branches.keys())) {
-      if (known === path || known.startsWith(`${path}/`)) this.branches.delete(known);
-    }
-    this.open.delete(path);
+  /** The root, and the open branches that have a part in these lines. */
+  inView(lines: readonly Line[]): readonly string[] {
+    const paths = lines.flatMap(({ kind, path }) => (kind === "znode" ? [parentOf(path), path] : [path]));
+    return [...new Set(["/", ...paths.filter((path) => this.open.has(path))])];
+  }
+
+  /** The part of a loaded branch that these lines show. */
+  windowOf(path: string, lines: readonly Line[]): { readonly start: Start; readonly rows: number } {
+    const { rows = [], isCut = false } = this.branches.get(path) ?? {};
+    const shown = lines.filter((line) => line.kind === "znode" && line.path !== "/" && parentOf(line.path) === path);
+    const first = nameOf(shown[0]?.path ?? "");
+    const above = rows[rows.findIndex(({ name }) => name === first) - 1];
+    const start = above === undefined ? { from: isCut ? (rows[0]?.name ?? "") : "" } : { after: above.name };
+    return { start, rows: shown.length };
   }
 
   /** The rows in display order, from the root down. */
   lines(): readonly Line[] {
-    const lines: Line[] = [];
-    this.add(lines, "/", 0);
+    const isOpen = this.open.has("/");
+    const lines: Line[] = [{ kind: "znode", path: "/", depth: 0, row: this.root, isOpen }];
+    if (isOpen) this.add(lines, "/", 1);
     return lines;
   }
 

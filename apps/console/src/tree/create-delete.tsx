@@ -1,39 +1,45 @@
 /** Forms that make a znode and delete one. */
-import type { ChangedAnswer, CreateRequest, DeleteRequest, ZnodeAnswer } from "@rookery/admin/internal/console";
+import type {
+  ChangedAnswer,
+  CreateRequest,
+  DeleteRequest,
+  ZnodeAnswer,
+  ZnodeState,
+} from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { go, treeHash } from "../shared/address.ts";
 import { focus } from "../shared/focus.ts";
 import { post } from "../shared/server.ts";
+import { useUnsaved } from "../shared/unsaved.ts";
 import { bytes, counted } from "../shared/words.ts";
 import { join } from "./branches.ts";
-import { Confirm, useChange } from "./change.tsx";
+import { Confirm, Conflict, useBase, useChange } from "./change.tsx";
+import { excerptOf, type Form, fromEditorText } from "./data.ts";
 
 export interface CreateProps {
   readonly parent: string;
-  onDone(path: string): void;
-  onCancel(): void;
+  onDone(): void;
+  onClose(): void;
 }
 
-export function CreateForm({ parent, onDone, onCancel }: CreateProps) {
+export function CreateForm({ parent, onDone, onClose }: CreateProps) {
   const [name, setName] = useState("");
   const [data, setData] = useState("");
+  const [form, setForm] = useState<Form>("text");
   const [kind, setKind] = useState<CreateRequest["kind"]>("persistent");
   const [sequential, setSequential] = useState(false);
   const [minutes, setMinutes] = useState(60);
   const change = useChange();
+  useUnsaved(name !== "" || data !== "");
   const path = join(parent, name);
   const save = (event: SubmitEvent) => {
     event.preventDefault();
-    const request: CreateRequest = {
-      path,
-      data: { form: "text", value: data },
-      kind,
-      sequential,
-      ttlMs: kind === "ttl" ? Math.round(minutes * 60_000) : undefined,
-    };
+    const ttlMs = kind === "ttl" ? Math.round(minutes * 60_000) : undefined;
     void change.run(async () => {
+      const request: CreateRequest = { path, data: fromEditorText(data, form), kind, sequential, ttlMs };
       const made = await post<ChangedAnswer>("create", request);
-      onDone(made.path);
+      onClose();
+      onDone();
       go(treeHash(made.path));
     });
   };
@@ -54,6 +60,13 @@ export function CreateForm({ parent, onDone, onCancel }: CreateProps) {
       <label>
         Data
         <textarea rows={3} value={data} spellcheck={false} onInput={(event) => setData(event.currentTarget.value)} />
+      </label>
+      <label>
+        Entered as
+        <select value={form} onChange={(event) => setForm(event.currentTarget.value as Form)}>
+          <option value="text">text, stored as UTF-8</option>
+          <option value="hex">bytes in hexadecimal, such as 00 ff 7a</option>
+        </select>
       </label>
       <label>
         Kind
@@ -79,7 +92,7 @@ export function CreateForm({ parent, onDone, onCancel }: CreateProps) {
         <input type="checkbox" checked={sequential} onChange={(event) => setSequential(event.currentTarget.checked)} />
         Sequential: ten digits that go up end it
       </label>
-      <Confirm change={change} label="Create" onCancel={onCancel}>
+      <Confirm change={change} label="Create" onCancel={onClose}>
         Creates <code>{path}</code>
         {sequential && <code>0000000000</code>}, which everybody may read and change.
       </Confirm>
@@ -88,18 +101,21 @@ export function CreateForm({ parent, onDone, onCancel }: CreateProps) {
 }
 
 export interface DeleteProps {
-  readonly znode: ZnodeAnswer;
+  readonly znode: ZnodeAnswer | undefined;
   onDone(): void;
   onCancel(): void;
 }
 
-export function DeleteForm({ znode: { path, stat }, onDone, onCancel }: DeleteProps) {
+export function DeleteForm({ znode, onDone, onCancel }: DeleteProps) {
   const change = useChange();
-  // The version that the user saw when opening the form. If the znode changes meanwhile, the delete must fail.
-  const [{ version, size }] = useState({ version: stat.version, size: stat.bytes });
+  const [base, rebase] = useBase<ZnodeState>(true, znode);
+  if (znode === undefined || base === undefined) return null;
+  const { path, stat } = znode;
+  const { czxid, version, bytes: size } = base.stat;
+  const theirs = change.refusal?.current;
   const remove = (event: SubmitEvent) => {
     event.preventDefault();
-    const request: DeleteRequest = { path, version };
+    const request: DeleteRequest = { path, czxid, version };
     void change.run(async () => {
       await post("delete", request);
       onDone();
@@ -114,6 +130,30 @@ export function DeleteForm({ znode: { path, stat }, onDone, onCancel }: DeletePr
           Close
         </button>
       </p>
+    );
+  if (theirs !== undefined)
+    return (
+      <div class="delete">
+        <Conflict mine={base.stat} theirs={theirs.stat}>
+          <pre class="text">{excerptOf(theirs.data)}</pre>
+          <h2>What you saw</h2>
+          <pre class="text">{excerptOf(base.data)}</pre>
+          <p class="actions">
+            <button
+              type="button"
+              onClick={() => {
+                rebase(theirs);
+                change.forget();
+              }}
+            >
+              Delete what is there now …
+            </button>
+            <button type="button" onClick={onCancel}>
+              Cancel
+            </button>
+          </p>
+        </Conflict>
+      </div>
     );
   return (
     <form class="delete" onSubmit={remove}>

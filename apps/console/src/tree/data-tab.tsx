@@ -1,60 +1,75 @@
 /** A znode's data as text, JSON or bytes, to be read and changed. */
-import type { Bytes, SetRequest, ZnodeAnswer, ZnodeData } from "@rookery/admin/internal/console";
+import type { Bytes, SetRequest, StatFacts, ZnodeAnswer } from "@rookery/admin/internal/console";
 import { useMemo, useState } from "preact/hooks";
 import { treeHash } from "../shared/address.ts";
 import { focus, useFocusReturn } from "../shared/focus.ts";
 import { Empty } from "../shared/notes.tsx";
 import { post } from "../shared/server.ts";
+import { useUnsaved } from "../shared/unsaved.ts";
 import { useNarrow } from "../shared/use-narrow.ts";
-import { useLoggedIn } from "../shared/user.tsx";
+import { withLogin } from "../shared/user.tsx";
 import { bytes, counted } from "../shared/words.ts";
-import { Confirm, useChange } from "./change.tsx";
+import { Choices, Confirm, Conflict, useBase, useChange } from "./change.tsx";
 import {
   bestForm,
   bytesIn,
+  excerptOf,
   type Form,
   formsOf,
   fromEditorText,
   hexRows,
   pretty,
   SHOWN_MAX,
-  textIn,
   toEditorText,
 } from "./data.ts";
 import { formatOf, storedText } from "./stored-text.ts";
 
 export interface DataTabProps {
-  readonly znode: ZnodeAnswer;
+  readonly path: string;
+  /** Undefined while the znode cannot be shown. */
+  readonly znode: ZnodeAnswer | undefined;
   /** The display form that the URL selects. */
   readonly form: string | null;
-  onDone(path: string): void;
+  onDone(): void;
 }
 
-export function DataTab({ znode, form: said, onDone }: DataTabProps) {
-  const { path, data, stat } = znode;
-  /** The stored data at the time when editing began. */
-  const [base, setBase] = useState<ZnodeData>();
-  const button = useFocusReturn(base !== undefined);
-  const edit = useLoggedIn(`edit ${path}`, () => {
-    if (data !== undefined) setBase({ data, stat });
-  });
-  if (data === undefined) return <Empty>The ACL does not allow you to read this. Try other credentials.</Empty>;
-  const possible = formsOf(data);
-  const form = possible.find((each) => each === said) ?? bestForm(data);
+interface Readable {
+  readonly data: Bytes;
+  readonly stat: StatFacts;
+}
+
+export function DataTab({ path, znode, form: said, onDone }: DataTabProps) {
+  const [isEditing, setEditing] = useState(false);
+  const current = znode?.data && { data: znode.data, stat: znode.stat };
+  const [base, rebase] = useBase<Readable>(isEditing, current);
+  const button = useFocusReturn(isEditing);
+  const edit = () => withLogin(() => setEditing(true));
+  const formOf = (data: Bytes) => formsOf(data).find((each) => each === said) ?? bestForm(data);
+  const unreadable = znode !== undefined && current === undefined && (
+    <Empty>The ACL does not allow you to read this. Try other credentials.</Empty>
+  );
   if (base !== undefined)
     return (
-      <Editor
-        path={path}
-        base={base}
-        form={form}
-        onCancel={() => setBase(undefined)}
-        onRebase={setBase}
-        onDone={() => {
-          setBase(undefined);
-          onDone(path);
-        }}
-      />
+      <>
+        {unreadable}
+        <Editor
+          path={path}
+          base={base}
+          form={formOf(base.data)}
+          isReadable={current !== undefined}
+          onCancel={() => setEditing(false)}
+          onRebase={rebase}
+          onDone={() => {
+            setEditing(false);
+            onDone();
+          }}
+        />
+      </>
     );
+  if (current === undefined) return unreadable;
+  const { data, stat } = current;
+  const possible = formsOf(data);
+  const form = formOf(data);
   return (
     <section class="data">
       <p class="actions">
@@ -131,14 +146,15 @@ function Download({ path, data }: { readonly path: string; readonly data: Bytes 
 
 interface EditorProps {
   readonly path: string;
-  readonly base: ZnodeData;
+  readonly base: Readable;
+  readonly isReadable: boolean;
   readonly form: Form;
-  onRebase(data: ZnodeData): void;
+  onRebase(data: Readable): void;
   onDone(): void;
   onCancel(): void;
 }
 
-function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorProps) {
+function Editor({ path, base, form: first, isReadable, onRebase, onDone, onCancel }: EditorProps) {
   // The form belongs to the text in the field. It stays when somebody else stores another kind of data meanwhile.
   const [form, setForm] = useState(first);
   const [text, setText] = useState(() => toEditorText(base.data, form));
@@ -146,6 +162,8 @@ function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorP
   const change = useChange();
   const { refusal } = change;
   const theirs = refusal?.code === "conflict" ? refusal.current : undefined;
+  const isUnsaved = useMemo(() => text !== toEditorText(base.data, form), [text, form, base]);
+  useUnsaved(isUnsaved);
   const size = useMemo(() => {
     try {
       return bytesIn(fromEditorText(text, form, base.data)).length;
@@ -163,51 +181,38 @@ function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorP
       return;
     }
     setWrong(undefined);
-    const request: SetRequest = { path, data, version: base.stat.version };
+    const request: SetRequest = { path, data, czxid: base.stat.czxid, version: base.stat.version };
     void change.run(async () => {
       await post("set", request);
       onDone();
     });
   };
+  const choose = (whose: "theirs" | "mine") => {
+    if (theirs === undefined) return;
+    const { data = base.data, stat } = theirs;
+    onRebase({ data, stat });
+    change.forget();
+    if (whose === "mine") return;
+    const next = formsOf(data).includes(form) ? form : bestForm(data);
+    setForm(next);
+    setText(toEditorText(data, next));
+  };
+  // Only typed text is worth keeping on the screen when the stored data is gone or hidden.
+  if (!isReadable && !isUnsaved) return null;
   return (
     <form class="editor" onSubmit={save}>
       {theirs !== undefined && (
-        <div class="conflict" role="alert">
-          <p>
-            <span class="look">▲</span> Somebody has changed this znode while you were editing: version{" "}
-            {theirs.stat.version}, yours is made from version {base.stat.version}. Nothing was saved.
-          </p>
-          <h2>There now</h2>
-          <pre class="text">
-            {textIn(theirs.data) !== undefined || form === "hex"
-              ? toEditorText(theirs.data, form).slice(0, SHOWN_MAX)
-              : "(bytes that are no text)"}
-          </pre>
-          <p class="actions">
-            <button
-              type="button"
-              onClick={() => {
-                onRebase(theirs);
-                const next = formsOf(theirs.data).includes(form) ? form : bestForm(theirs.data);
-                setForm(next);
-                setText(toEditorText(theirs.data, next));
-                change.forget();
-              }}
-            >
-              Take theirs
-            </button>
-            <button
-              type="button"
-              onClick={() => {
-                onRebase(theirs);
-                change.forget();
-              }}
-            >
-              Keep mine, and replace theirs when I save
-            </button>
-          </p>
-          <h2>Yours</h2>
-        </div>
+        <Conflict mine={base.stat} theirs={theirs.stat}>
+          <pre class="text">{excerptOf(theirs.data, form)}</pre>
+          <Choices onChoose={choose} />
+        </Conflict>
+      )}
+      {form === "JSON" && (
+        <p class="actions">
+          <button type="button" disabled={size === undefined} onClick={() => setText(pretty(text) ?? text)}>
+            Format
+          </button>
+        </p>
       )}
       <textarea
         aria-label={`Data of ${path}`}

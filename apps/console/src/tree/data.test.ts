@@ -17,8 +17,13 @@ describe("a znode's data", () => {
       '  "s": "x: {\\"y\\", [z]"',
       "}",
     ]);
-    expect(fromEditorText(shown, "JSON", text(written))).toEqual(text(written.replace("[ ]", "[]")));
-    expect(fromEditorText(shown, "JSON", text("{\n}"))).toEqual(text(shown));
+  });
+
+  it("JSON is edited as it is stored, and saved as it was typed", () => {
+    const stored = text('{"id": 7, "port": 80}');
+    expect(toEditorText(stored, "JSON")).toBe(stored.value);
+    for (const typed of [stored.value, '{\n  "id": 7\n}\n'])
+      expect(fromEditorText(typed, "JSON", stored)).toEqual(text(typed));
   });
 
   it("the hexadecimal form converts back to the same bytes", () => {

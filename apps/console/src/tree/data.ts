@@ -46,7 +46,7 @@ export function bestForm(data: Bytes): Form {
  * round some.
  */
 export function pretty(text: string): string | undefined {
-  return isJson(text) ? respaced(text, true) : undefined;
+  return isJson(text) ? respaced(text) : undefined;
 }
 
 function isJson(text: string): boolean {
@@ -61,10 +61,10 @@ function isJson(text: string): boolean {
 const STRING = /"(?:[^"\\]|\\.)*"/y;
 
 /** Changes only the whitespace of valid JSON. */
-function respaced(text: string, isWide: boolean): string {
+function respaced(text: string): string {
   let out = "";
   let depth = 0;
-  const line = () => (isWide ? `\n${"  ".repeat(depth)}` : "");
+  const line = () => `\n${"  ".repeat(depth)}`;
   for (let at = 0; at < text.length; at++) {
     const character = text[at] as string;
     if (character === '"') {
@@ -86,7 +86,7 @@ function respaced(text: string, isWide: boolean): string {
       depth--;
       out += line() + character;
     } else if (character === ",") out += character + line();
-    else if (character === ":") out += isWide ? ": " : ":";
+    else if (character === ":") out += ": ";
     else if (character.trim() !== "") out += character;
   }
   return out;
@@ -109,19 +109,23 @@ export function hexRows(
   return rows;
 }
 
-/** For a text field: hex has its bytes in rows of sixteen. JSON that has lines of its own keeps them. */
+/** For a text field: hex has its bytes in rows of sixteen. Text and JSON are as stored. */
 export function toEditorText(data: Bytes, form: Form): string {
   if (form === "hex")
     return hexRows(bytesIn(data))
       .map(({ hex }) => hex)
       .join("\n");
-  const text = textIn(data) ?? "";
-  return form === "JSON" && !text.includes("\n") ? (pretty(text) ?? text) : text;
+  return textIn(data) ?? "";
+}
+
+/** The beginning of the data in its most readable form, for a conflict. */
+export function excerptOf(data: Bytes | undefined, form: Form = "text"): string {
+  if (data === undefined) return "(the ACL does not allow you to read it)";
+  return toEditorText(data, textIn(data) === undefined ? "hex" : form).slice(0, SHOWN_MAX) || "(no data)";
 }
 
 /**
- * @param before - The stored data. Its encoding and line ends are kept, and single-line JSON is saved on one line
- *   again.
+ * @param before - The stored data. Its encoding and line ends are kept.
  * @throws Error with a message for the user.
  */
 export function fromEditorText(text: string, form: Form, before?: Bytes): Bytes {
@@ -135,8 +139,7 @@ export function fromEditorText(text: string, form: Form, before?: Bytes): Bytes 
     } catch (error) {
       throw new Error(`This is not valid JSON: ${(error as Error).message}.`);
     }
-    const isOneLine = stored !== undefined && stored.text !== "" && stored.lineEnds.length === 0;
-    return saved(isOneLine ? respaced(text, false) : text);
+    return saved(text);
   }
   const digits = text.replace(/\s/g, "");
   const wrong = /[^0-9a-f]/i.exec(digits);

@@ -6,6 +6,7 @@ import { Empty } from "../shared/notes.tsx";
 import { clock, exact } from "../shared/words.ts";
 
 const KEPT = 200;
+const RETRY_MS = 3000;
 
 const WORDS = {
   created: "created",
@@ -22,12 +23,19 @@ export function LiveTab({ path }: { readonly path: string }) {
   useEffect(() => {
     let source: EventSource | undefined;
     let last = 0;
+    let retry: ReturnType<typeof setTimeout> | undefined;
     const open = () => {
+      clearTimeout(retry);
       source?.close();
       if (document.hidden) return;
       source = new EventSource(`console/api/live?${new URLSearchParams({ path })}`);
       source.onopen = () => setOn(true);
-      source.onerror = () => setOn(false);
+      // A browser does not try again after a refusal.
+      source.onerror = () => {
+        setOn(false);
+        source?.close();
+        retry = setTimeout(open, RETRY_MS);
+      };
       source.onmessage = ({ data }: MessageEvent<string>) => {
         const fresh = (JSON.parse(data) as LiveEvent[]).map((event) => ({ ...event, id: ++last }));
         setEvents((before) => [...fresh.reverse(), ...before].slice(0, KEPT));
@@ -36,6 +44,7 @@ export function LiveTab({ path }: { readonly path: string }) {
     open();
     document.addEventListener("visibilitychange", open);
     return () => {
+      clearTimeout(retry);
       source?.close();
       document.removeEventListener("visibilitychange", open);
     };

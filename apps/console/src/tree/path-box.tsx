@@ -48,11 +48,10 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
     document.getElementById(TREE_ID)?.focus();
   };
   const visit = (target: string) => {
-    const clean = target.length > 1 ? target.replace(/\/+$/, "") : target;
     leave();
     setText("");
     toTree();
-    if (clean !== "") onGo(clean.startsWith("/") ? clean : `/${clean}`);
+    if (target !== "") onGo(`/${target.split("/").filter(Boolean).join("/")}`);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
@@ -91,7 +90,7 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
           if (text === "/") setText("");
           leave();
         }}
-        onInput={(event) => setText(event.currentTarget.value)}
+        onInput={(event) => setText(withOneSlash(event.currentTarget))}
         onKeyDown={onKeyDown}
       />
       <kbd title="This key brings you here">/</kbd>
@@ -116,6 +115,13 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
       )}
     </div>
   );
+}
+
+/** The box has a slash when it gets the focus, and a pasted path brings its own. */
+function withOneSlash(box: HTMLInputElement): string {
+  const text = box.value.replace(/^\/?\s*\/+/, "/");
+  if (text !== box.value) box.value = text;
+  return text;
 }
 
 /** The longest common prefix. */

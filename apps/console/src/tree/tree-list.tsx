@@ -182,7 +182,7 @@ function RowOf({ id, line, top, isSelected, isAt, isChanged, tree, onPoint }: Ro
       </div>
     );
   const { path, row, isOpen } = line;
-  const name = nameOf(path);
+  const name = nameOf(path) || "/";
   return (
     <div
       id={id}

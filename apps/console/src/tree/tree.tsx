@@ -1,31 +1,23 @@
 /** "What is stored, and who uses it?": the tree beside the open znode. */
-import { useCallback, useEffect, useState } from "preact/hooks";
+import { useCallback, useEffect } from "preact/hooks";
 import { type Address, go, treeHash } from "../shared/address.ts";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
-import { useUser } from "../shared/user.tsx";
 import { PathBox } from "./path-box.tsx";
 import { TreeList } from "./tree-list.tsx";
 import { useTree } from "./use-tree.ts";
 import { ZnodePanel } from "./znode.tsx";
 
-export function TreeScreen({ address }: { readonly address: Address }) {
-  const user = useUser();
-  // The tree is rebuilt for another user, whose ACLs may show other parts.
-  return <TreeOf key={user ?? ""} address={address} />;
-}
-
-function TreeOf({ address: { path, query } }: { readonly address: Address }) {
-  const [version, setVersion] = useState(0);
-  const tree = useTree((changed) => {
-    if (changed === path) setVersion((before) => before + 1);
-  });
+export function TreeScreen({ address: { path, query } }: { readonly address: Address }) {
+  const tree = useTree();
   const { reveal } = tree;
   useEffect(() => {
     if (path !== undefined) void reveal(path);
   }, [path, reveal]);
   const open = useCallback((target: string) => go(treeHash(target)), []);
   const isEmpty =
-    tree.isLoaded && tree.lines.every((line) => line.kind !== "znode" || line.path.startsWith("/zookeeper"));
+    tree.isLoaded &&
+    tree.lines.some(({ path }) => path === "/zookeeper") &&
+    tree.lines.every(({ path }) => /^\/(zookeeper(\/.*)?)?$/.test(path));
   return (
     <main class={path === undefined ? "tree-screen" : "tree-screen has-open"}>
       <section class="tree-side" aria-label="Tree">
@@ -48,13 +40,7 @@ function TreeOf({ address: { path, query } }: { readonly address: Address }) {
         </div>
       ) : (
         // The key closes a form that was opened for another znode.
-        <ZnodePanel
-          key={path}
-          path={path}
-          query={query}
-          version={version}
-          onChanged={(changed) => tree.touched(changed)}
-        />
+        <ZnodePanel key={path} path={path} query={query} onChanged={tree.again} />
       )}
     </main>
   );

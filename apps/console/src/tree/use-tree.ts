@@ -1,12 +1,14 @@
-/** The tree's state: loads pages as they come into view, and highlights changes. */
-import type { ChildrenAnswer, VersionsAnswer } from "@rookery/admin/internal/console";
+/** The tree's state: loads pages as they come into view, reloads the rows in view, and highlights changes. */
+import type { ChildrenAnswer } from "@rookery/admin/internal/console";
 import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { get, post, Refused } from "../shared/server.ts";
-import { ancestorsOf, Branches, join, type Line, parentOf } from "./branches.ts";
+import { usePoll } from "../shared/poll.ts";
+import { get, Refused } from "../shared/server.ts";
+import { useUser } from "../shared/user.tsx";
+import { ancestorsOf, Branches, type Line, type Start } from "./branches.ts";
 
 const PAGE = 500;
-/** How many rows are reloaded when the children of an open znode have changed. */
-const REFRESHED = 100;
+/** How many rows are reloaded beyond those in view, so that new children fit. */
+const SPARE_ROWS = 20;
 const POLL_MS = 2000;
 /** How long a change is marked. */
 const MARKED_MS = 2000;
@@ -25,56 +27,85 @@ export interface TreeView {
   reveal(path: string): Promise<void>;
   /** Sets the visible rows, which are polled for changes. */
   see(lines: readonly Line[]): void;
-  /** Reloads the branch of a znode that this page has changed. */
-  touched(path: string): void;
+  /** Reloads the visible rows now. */
+  again(): void;
 }
 
-export function useTree(onChanged: (path: string) => void): TreeView {
-  const branches = useRef(new Branches()).current;
+export function useTree(): TreeView {
+  const user = useUser();
+  // Another user starts over, since the ACLs may show other parts. `busy` has each branch's request that is under way.
+  const { branches, busy } = useMemo(
+    () => ({ branches: new Branches(), busy: new Map<string, Promise<unknown>>() }),
+    [user],
+  );
   const [version, setVersion] = useState(0);
-  const [problem, setProblem] = useState<Error>();
   const [changed, setChanged] = useState<ReadonlySet<string>>(new Set());
-  /** The request that is under way for each branch. */
-  const busy = useRef(new Map<string, Promise<void>>()).current;
   const seen = useRef<readonly Line[]>([]);
-  const latestOnChanged = useRef(onChanged);
-  latestOnChanged.current = onChanged;
   const redraw = useCallback(() => setVersion((before) => before + 1), []);
 
-  /** Does nothing while the branch is being loaded. */
+  /** Does nothing while the branch is being loaded. Resolves to the error, if there is one. */
   const ask = useCallback(
-    async (path: string, start: Record<string, string | number>, take: (answer: ChildrenAnswer) => void) => {
-      if (busy.has(path)) return;
-      const request = get<ChildrenAnswer>("children", { path, limit: PAGE, ...start })
-        .then((answer) => {
-          take(answer);
-          setProblem(undefined);
-        })
-        .catch((error: Error) => {
-          if (path === "/") setProblem(error);
-          if (error instanceof Refused && path !== "/") branches.fail(path, error.message);
-        })
-        .finally(() => {
+    async (path: string, start: Start, limit: number, take: (answer: ChildrenAnswer) => void) => {
+      if (busy.has(path)) return undefined;
+      const request = get<ChildrenAnswer>("children", { path, limit, ...start })
+        .then(
+          (answer) => void take(answer),
+          (error: Error) => {
+            if (error instanceof Refused) branches.fail(path, error.message);
+            return error;
+          },
+        )
+        .then((error) => {
           busy.delete(path);
-          redraw();
+          // After a failure, a redraw would ask for the next page again at once.
+          if (error === undefined || error instanceof Refused) redraw();
+          return error;
         });
       busy.set(path, request);
-      await request;
+      return await request;
     },
     [branches, busy, redraw],
   );
 
-  const load = useCallback((path: string) => ask(path, {}, (answer) => branches.begin(answer)), [ask, branches]);
-
-  const toggle = useCallback(
-    (path: string, open = !branches.open.has(path)) => {
-      if (open) branches.open.add(path);
-      else branches.open.delete(path);
-      if (open && branches.get(path) === undefined) void load(path);
-      redraw();
-    },
-    [branches, load, redraw],
+  const load = useCallback(
+    (path: string) => ask(path, { from: "" }, PAGE, (answer) => branches.begin(answer)),
+    [ask, branches],
   );
+
+  /** Reloads the rows of a branch that are in view. A page of large znodes is shorter than asked, so more may follow. */
+  const refresh = async (path: string, found: Set<string>): Promise<Error | undefined> => {
+    while (busy.has(path)) await busy.get(path);
+    if (branches.get(path) === undefined) return await load(path);
+    const window = branches.windowOf(path, seen.current);
+    let start: Start | undefined = window.start;
+    for (let left = Math.max(1, window.rows); start !== undefined && left > 0; ) {
+      const from: Start = start;
+      start = undefined;
+      const error = await ask(path, from, left + SPARE_ROWS, (answer) => {
+        for (const each of branches.refresh(from, answer)) found.add(each);
+        left -= answer.children.length;
+        start = answer.next === undefined ? undefined : { after: answer.next };
+      });
+      if (error !== undefined) return error;
+    }
+    return undefined;
+  };
+
+  const { data, problem, again } = usePoll("tree", POLL_MS, async () => {
+    const found = new Set<string>();
+    for (const path of branches.inView(seen.current)) {
+      const error = await refresh(path, found);
+      if (error !== undefined && !concernsBranch(error, path)) throw error;
+    }
+    if (found.size > 0) setChanged(found);
+    return true;
+  });
+
+  useEffect(() => {
+    if (changed.size === 0) return;
+    const timer = setTimeout(() => setChanged(new Set()), MARKED_MS);
+    return () => clearTimeout(timer);
+  }, [changed]);
 
   const reveal = useCallback(
     async (path: string) => {
@@ -86,7 +117,7 @@ export function useTree(onChanged: (path: string) => void): TreeView {
         const branch = branches.get(parent);
         // The row may be far from the loaded ones. The branch is then shown from that row on.
         if ((branch?.next !== undefined || branch?.isCut === true) && !branch.rows.some(({ name }) => name === next))
-          await ask(parent, { from: next }, (answer) => {
+          await ask(parent, { from: next }, PAGE, (answer) => {
             if (answer.children[0]?.name === next) branches.begin(answer, true);
           });
       }
@@ -95,102 +126,34 @@ export function useTree(onChanged: (path: string) => void): TreeView {
     [ask, branches, busy, load, redraw],
   );
 
-  const refresh = useCallback(
-    async (path: string) => {
-      const branch = branches.get(path);
-      if (branch === undefined) return;
-      const first = seen.current.find((line) => line.kind === "znode" && parentOf(line.path) === path);
-      const at = first === undefined ? 0 : branch.rows.findIndex(({ name }) => join(path, name) === first.path);
-      const after = at <= 0 ? undefined : branch.rows[at - 1]?.name;
-      const start = after === undefined ? {} : { after };
-      // A branch that is shown from the middle on has no name to resume after.
-      if (after === undefined && branch.isCut) return;
-      await ask(path, { ...start, limit: REFRESHED }, (answer) => branches.refresh(after, answer));
-    },
-    [ask, branches],
-  );
-
-  useEffect(() => void load("/"), [load]);
-
-  useEffect(() => {
-    let timer: ReturnType<typeof setTimeout>;
-    let marks: ReturnType<typeof setTimeout>;
-    const pollVersions = async () => {
-      const paths = document.hidden ? [] : watched(seen.current);
-      if (paths.length > 0) {
-        try {
-          const { versions } = await post<VersionsAnswer>("versions", { paths });
-          const found = new Set<string>();
-          for (const [at, path] of paths.entries()) {
-            const now = versions[at];
-            const known =
-              path === "/"
-                ? undefined
-                : branches.get(parentOf(path))?.rows.find(({ name }) => join(parentOf(path), name) === path);
-            if (now === null || now === undefined) {
-              if (known !== undefined) {
-                branches.remove(path);
-                latestOnChanged.current(path);
-              }
-              continue;
-            }
-            if (known !== undefined && known.version !== now.version) found.add(path);
-            if (known !== undefined && (known.version !== now.version || known.cversion !== now.cversion))
-              branches.update(path, { version: now.version, cversion: now.cversion, children: now.children });
-            const branch = branches.get(path);
-            if (branch !== undefined && branch.cversion !== now.cversion && branches.open.has(path)) void refresh(path);
-          }
-          if (found.size > 0) {
-            setChanged(found);
-            clearTimeout(marks);
-            marks = setTimeout(() => setChanged(new Set()), MARKED_MS);
-            for (const path of found) latestOnChanged.current(path);
-          }
-          redraw();
-        } catch {
-          // The banner already reports that the server does not answer.
-        }
-      }
-      timer = setTimeout(pollVersions, POLL_MS);
-    };
-    timer = setTimeout(pollVersions, POLL_MS);
-    return () => {
-      clearTimeout(timer);
-      clearTimeout(marks);
-    };
-  }, [branches, redraw, refresh]);
-
   // `branches` is mutated in place, so `version` triggers the recomputation.
   const lines = useMemo(() => branches.lines(), [branches, version]);
   return {
     lines,
-    isLoaded: branches.get("/") !== undefined,
+    isLoaded: data !== undefined,
     problem,
     changed,
-    toggle,
+    toggle(path, open = !branches.open.has(path)) {
+      if (open) {
+        branches.open.add(path);
+        void load(path);
+      } else branches.close(path);
+      redraw();
+    },
     more(path) {
       const next = branches.get(path)?.next;
-      if (next !== undefined) void ask(path, { after: next }, (answer) => branches.extend(answer));
+      if (next !== undefined) void ask(path, { after: next }, PAGE, (answer) => branches.extend(answer));
     },
     first: (path) => void load(path),
     reveal,
     see(visible) {
       seen.current = visible;
     },
-    touched(path) {
-      const parent = parentOf(path);
-      void (branches.get(parent) === undefined ? load(parent) : refresh(parent));
-    },
+    again,
   };
 }
 
-/** The znodes that can be seen, and those above them, whose children may come and go. */
-function watched(lines: readonly Line[]): string[] {
-  const paths = new Set<string>(["/"]);
-  for (const { path } of lines) {
-    paths.add(path);
-    if (path !== "/") paths.add(parentOf(path));
-    if (paths.size >= 190) break;
-  }
-  return [...paths];
+/** The refusal of a single branch is shown in its place, and the rest of the tree stays. */
+function concernsBranch(error: Error, path: string): boolean {
+  return error instanceof Refused && (path !== "/" || error.refusal.code === "denied");
 }

@@ -1,12 +1,13 @@
 /** One znode: the recipe that it belongs to, its data, its ACL, and who watches it. */
 import type { ZnodeAnswer } from "@rookery/admin/internal/console";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { go, hashOf, treeHash } from "../shared/address.ts";
 import { useFocusReturn } from "../shared/focus.ts";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
-import { get, Refused, usePoll } from "../shared/server.ts";
-import { useLoggedIn, useUser } from "../shared/user.tsx";
+import { usePoll } from "../shared/poll.ts";
+import { get, Refused } from "../shared/server.ts";
+import { withLogin } from "../shared/user.tsx";
 import { ago, bytes, count, counted, exact, span } from "../shared/words.ts";
 import { AclTab } from "./acl-tab.tsx";
 import { nameOf, parentOf } from "./branches.ts";
@@ -17,31 +18,33 @@ import { LiveTab } from "./live-tab.tsx";
 const TABS = ["data", "acl", "who", "live"] as const;
 type Tab = (typeof TABS)[number];
 const TAB_NAMES: Readonly<Record<Tab, string>> = { data: "Data", acl: "ACL", who: "Watchers", live: "Live" };
-const POLL_MS = 3000;
+const POLL_MS = 2000;
 
 export interface ZnodeProps {
   readonly path: string;
   readonly query: URLSearchParams;
-  /** Incremented when the tree has seen a change of this znode. */
-  readonly version: number;
-  onChanged(path: string): void;
+  onChanged(): void;
 }
 
-export function ZnodePanel({ path, query, version, onChanged }: ZnodeProps) {
-  const user = useUser();
-  const [act, setAct] = useState<"create" | "delete">();
-  const key = `${path}\n${user ?? ""}\n${version}`;
-  const { data, problem, isSlow, again } = useLastAnswer(path, key);
+/** The forms with typed text stay when the znode is deleted, or can no longer be read. */
+export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
+  const [isCreating, setCreating] = useState(false);
+  const [isDeleting, setDeleting] = useState(false);
+  const { data, problem, isSlow, again } = usePoll(`znode ${path}`, POLL_MS, (signal) =>
+    get<ZnodeAnswer>("znode", { path }, signal),
+  );
   const tab = TABS.find((each) => each === query.get("tab")) ?? "data";
-  const done = (changed: string) => {
-    setAct(undefined);
+  const form = query.get("as");
+  // Whoever has changed the view has agreed to discard what was typed.
+  useLayoutEffect(() => setCreating(false), [tab, form]);
+  const done = () => {
     again();
-    onChanged(changed);
+    onChanged();
   };
-  const beginCreate = useLoggedIn(`create below ${path}`, () => setAct("create"));
-  const beginDelete = useLoggedIn(`delete ${path}`, () => setAct("delete"));
-  const createButton = useFocusReturn(act === "create");
-  const deleteButton = useFocusReturn(act === "delete");
+  const beginCreate = () => withLogin(() => setCreating(true));
+  const beginDelete = () => withLogin(() => setDeleting(true));
+  const createButton = useFocusReturn(isCreating);
+  const deleteButton = useFocusReturn(isDeleting);
   return (
     <article class="znode-panel" aria-label={path}>
       <Crumbs path={path} />
@@ -69,50 +72,40 @@ export function ZnodePanel({ path, query, version, onChanged }: ZnodeProps) {
               Delete …
             </button>
           </p>
-          {act === "create" && <CreateForm parent={path} onDone={done} onCancel={() => setAct(undefined)} />}
-          {act === "delete" && (
-            <DeleteForm
-              znode={data}
-              onDone={() => {
-                setAct(undefined);
-                onChanged(path);
-                go(treeHash(parentOf(path)));
-              }}
-              onCancel={() => setAct(undefined)}
-            />
-          )}
-          <nav class="tabs" aria-label="About this znode">
-            {TABS.map((each) => (
-              <a
-                key={each}
-                href={treeHash(path, { tab: each === "data" ? undefined : each })}
-                aria-current={each === tab}
-              >
-                {TAB_NAMES[each]}
-                {each === "who" &&
-                  data.watchers.length > 0 &&
-                  ` ${count(data.watchers.length)}${data.watchersMore ? "+" : ""}`}
-              </a>
-            ))}
-          </nav>
-          {tab === "data" && <DataTab key={path} znode={data} form={query.get("as")} onDone={done} />}
-          {tab === "acl" && <AclTab key={path} znode={data} onDone={done} />}
-          {tab === "who" && <WhoTab {...data} />}
-          {tab === "live" && <LiveTab key={path} path={path} />}
         </>
       )}
+      {isCreating && <CreateForm parent={path} onDone={done} onClose={() => setCreating(false)} />}
+      {isDeleting && (
+        <DeleteForm
+          znode={data}
+          onDone={() => {
+            setDeleting(false);
+            onChanged();
+            go(treeHash(parentOf(path)));
+          }}
+          onCancel={() => setDeleting(false)}
+        />
+      )}
+      {data !== undefined && <Tabs {...data} tab={tab} />}
+      {tab === "data" && <DataTab key={form} path={path} znode={data} form={form} onDone={done} />}
+      {tab === "acl" && <AclTab path={path} znode={data} onDone={done} />}
+      {tab === "who" && data !== undefined && <WhoTab {...data} />}
+      {tab === "live" && data !== undefined && <LiveTab path={path} />}
     </article>
   );
 }
 
-/** The last answer about a path stays until the next one is there, so that nothing jumps. */
-function useLastAnswer(path: string, key: string) {
-  const polled = usePoll(key, POLL_MS, (signal) => get<ZnodeAnswer>("znode", { path }, signal));
-  const [kept, setKept] = useState<ZnodeAnswer>();
-  if (polled.data !== undefined && polled.data !== kept) setKept(polled.data);
-  const isGone = polled.problem instanceof Refused && polled.data === undefined;
-  const data = polled.data ?? (kept?.path === path && !isGone ? kept : undefined);
-  return { ...polled, data };
+function Tabs({ path, watchers, watchersMore, tab }: ZnodeAnswer & { readonly tab: Tab }) {
+  return (
+    <nav class="tabs" aria-label="About this znode">
+      {TABS.map((each) => (
+        <a key={each} href={treeHash(path, { tab: each === "data" ? undefined : each })} aria-current={each === tab}>
+          {TAB_NAMES[each]}
+          {each === "who" && watchers.length > 0 && ` ${count(watchers.length)}${watchersMore ? "+" : ""}`}
+        </a>
+      ))}
+    </nav>
+  );
 }
 
 function capital(text: string): string {
