@@ -283,7 +283,7 @@ Examples:
 `;
 
 const CERTS_NOTES = `
-A second run renews the certificates and keeps the CA. A server with client.certReload=true reloads them.
+A second run renews the certificates and keeps the CA. A running server reloads them.
 An ACL names a client as x509:CN=client:cdrwa.
 
 Examples:

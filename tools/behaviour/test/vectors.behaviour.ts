@@ -2,6 +2,7 @@
 
 import { describe, expect } from "vitest";
 import type { Client } from "../src/client.ts";
+import { differs } from "../src/differences.ts";
 import { testOn } from "../src/fixtures.ts";
 import { ping, remove } from "../src/requests.ts";
 
@@ -129,8 +130,9 @@ describe("byte for byte", () => {
     expect(await c.connection.untilClosed()).toEqual([]);
   });
 
-  test("a session's password follows from its id by ZooKeeper's formula", async ({ c }) => {
-    expect(c.session.password.toString("hex")).toBe(javaPassword(c.id));
+  test("whether a session's password follows from its id by ZooKeeper's formula", async ({ c }) => {
+    const follows = c.session.password.toString("hex") === javaPassword(c.id);
+    expect(follows).toBe(differs("password", { zookeeper: true, rookery: false }));
   });
 
   test("the formula gives the specification's example", () => {

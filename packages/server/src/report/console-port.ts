@@ -3,7 +3,7 @@
  * znodes a page at a time. No answer takes longer for a larger tree.
  */
 
-import { type Acl, JuteReader, OpCode, type Stat } from "@rookery/protocol/client";
+import { type Acl, JuteReader, OpCode, type Stat , type SessionId } from "@rookery/protocol/client";
 import { kindOf, stat as statCodec } from "@rookery/protocol/internal";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { KIND } from "@rookery/tree";
@@ -18,7 +18,7 @@ import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { isEveryAddress } from "../sockets/listen.ts";
 import { isSame } from "./admin-authorization.ts";
 import { demandOf } from "./admission.ts";
-import { addressOf } from "./connections.ts";
+import { addressOf, publishedIdOf } from "./connections.ts";
 import { type ConsoleChange, type ConsoleUser, type ConsoleWatcher, change, watch } from "./console-sessions.ts";
 import type { Report } from "./report.ts";
 
@@ -271,7 +271,8 @@ class MemberView implements ConsolePort {
     const node = this.find(path);
     if (node === undefined) return undefined;
     const stat = statCodec.decode(new JuteReader(node.wire, node.stat));
-    return { stat, data: node.data() ?? Buffer.alloc(0), acl: node.acl.entries };
+    const ephemeralOwner = BigInt.asIntN(64, this.member.sessions.publishedId(stat.ephemeralOwner)) as SessionId;
+    return { stat: { ...stat, ephemeralOwner }, data: node.data() ?? Buffer.alloc(0), acl: node.acl.entries };
   }
 
   wouldPermit(path: string, acl: readonly Acl[], permission: number, identities: Identities): boolean | undefined {
@@ -293,12 +294,12 @@ class MemberView implements ConsolePort {
   }
 
   private clientOf(session: bigint): Client | undefined {
-    return this.member.sessions.all.get(BigInt.asIntN(64, session))?.client;
+    return this.member.sessions.findPublished(session)?.client;
   }
 
   znode(path: string): ZnodeFacts | undefined {
     const node = this.find(path);
-    return node === undefined ? undefined : factsOf(node);
+    return node === undefined ? undefined : factsOf(this.member, node);
   }
 
   names(path: string, start: PageStart, limit: number): readonly string[] | undefined {
@@ -316,7 +317,7 @@ class MemberView implements ConsolePort {
     for (const name of this.pageOf(node, start, limit)) {
       const child = tree.find(`${prefix}${name}`);
       if (child === undefined) continue;
-      page.push(factsOf(child));
+      page.push(factsOf(this.member, child));
       bytes += child.dataLength;
       if (bytes > PAGE_BYTES_MAX) break;
     }
@@ -352,9 +353,8 @@ class MemberView implements ConsolePort {
   *watchers(path: string): Generator<WatcherFacts> {
     for (const { watcher, path: at, kind } of this.member.base.tree.watches.at(path)) {
       // The member registers only its clients as watchers.
-      const { session } = watcher as Client;
-      const id = session === undefined ? 0n : BigInt.asUintN(64, session.id);
-      yield { session: id, address: endpointOf(watcher as Client), kind, path: at };
+      const client = watcher as Client;
+      yield { session: publishedIdOf(this.member, client), address: endpointOf(client), kind, path: at };
     }
   }
 
@@ -417,13 +417,13 @@ function endpointOf({ transport }: Client): string {
   return addressOf(transport).slice(1);
 }
 
-function factsOf(node: Znode): ZnodeFacts {
+function factsOf({ sessions }: Member, node: Znode): ZnodeFacts {
   const { name, kind, ttlMs, owner, wire, stat } = node;
   return {
     name,
     kind: KINDS[kind] ?? "persistent",
     ttlMs,
-    owner: BigInt.asUintN(64, owner),
+    owner: sessions.publishedId(owner),
     bytes: node.dataLength,
     children: node.numChildren,
     version: node.version,

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import { SessionTransport } from "../../../test/harness.ts";
 import { adminPortOf } from "../../report/admin-port.ts";
+import { consolePortOf } from "../../report/console-port.ts";
 import { Report } from "../../report/report.ts";
 import { answerWord } from "../../report/words.ts";
 
@@ -148,6 +149,8 @@ describe("beside a server that knows only ZooKeeper's passwords", () => {
       expect([alias === sessionId, shown]).toEqual([false, safe.sessionId]);
       const asker = member.connections.accept(new SessionTransport("127.0.0.1", 1));
       const facts: unknown[] = [admin.connections(), admin.watchers(), admin.watchedPaths(), admin.slowRequests()];
+    const page = consolePortOf(report);
+    facts.push(page.znode(`/lock-${sid}`), page.content(`/lock-${sid}`), page.watchers("/"));
       if (role === "leader") facts.push(admin.expiries());
       const words = ["cons", "dump", "wchc", "wchp"].map((word) => answerWord(word, Buffer.alloc(0), asker, report));
       for (const text of [...facts, ...words].map(textOf)) {
