@@ -102,6 +102,19 @@ describe("a root's ACL that no operator has set", () => {
     },
   );
 
+  it("a snapshot that replaces a server's data leaves its open sessions their passwords", async () => {
+    await using engine = openEngine();
+    const [id, hash] = [7n, new Uint8Array(16).fill(9)];
+    const before = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
+    before.createSession(id, 10_000, hash);
+    const { changes, applied } = before.takeCommit();
+    await engine.state.commit(changes, applied);
+    const { tree } = await readZooKeeper({ dataDir: GOLDEN });
+    tree.sessions.set(id, 10_000);
+    await replaceTree(engine, tree);
+    expect(new Tree(engine.state, { cacheBytesMax: 1 << 20 }).sessions.get(id)?.passwordHash).toEqual(hash);
+  });
+
   it("a takeover counts the root's ACL as ZooKeeper's own, since all servers must agree", async () => {
     const engine = openEngine();
     await installTree(engine, await snapshotWith(1));

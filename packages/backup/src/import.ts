@@ -2,7 +2,7 @@
 import { GENESIS_ROW } from "@rookery/consensus/internal";
 import { writeEpochs } from "@rookery/server/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
-import { rowsOfState } from "@rookery/tree/internal";
+import { passwordHashesIn, rowsOfState } from "@rookery/tree/internal";
 import type { ZkTree } from "@rookery/zookeeper-files";
 import { beginIncarnation, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { positionOf } from "./positions.ts";
@@ -72,7 +72,10 @@ export async function replaceTree(
   // The epoch is written first: a state must not be of an epoch that the server has not accepted.
   await engine.writeMeta({ ...meta, acceptedEpoch: epoch, acceptedLeader: 0 });
   const index = log.last.index + 1;
-  await install(engine, tree, positionAt(index, epoch, 0), [{ epoch, leader: 0, startIndex: index }], () => {});
+  // ZooKeeper's files have no passwords, so the sessions that are still open keep theirs from the replaced data.
+  const { root, sessions, unconfirmedRoot }: ImportedTree = tree;
+  const state = { root, sessions, unconfirmedRoot, passwordHashes: passwordHashesIn(engine.state) };
+  await install(engine, state, positionAt(index, epoch, 0), [{ epoch, leader: 0, startIndex: index }], () => {});
 }
 
 function positionAt(index: number, epoch: number, counter: number): LogPosition {
@@ -82,7 +85,7 @@ function positionAt(index: number, epoch: number, counter: number): LogPosition 
 
 async function install(
   engine: StorageEngine,
-  { root, sessions, unconfirmedRoot }: ImportedTree,
+  { root, sessions, unconfirmedRoot, passwordHashes }: Omit<Parameters<typeof rowsOfState>[0], "consensus">,
   position: LogPosition,
   epochs: Parameters<typeof writeEpochs>[0],
   onProgress: (bytes: number) => void,
@@ -92,7 +95,13 @@ async function install(
     // Installs the rows in chunks, so that a large tree is never all in memory.
     let chunk = [];
     let bytes = 0;
-    for (const row of rowsOfState({ root, sessions, unconfirmedRoot, consensus: writeEpochs(epochs) })) {
+    for (const row of rowsOfState({
+      root,
+      sessions,
+      passwordHashes,
+      unconfirmedRoot,
+      consensus: writeEpochs(epochs),
+    })) {
       chunk.push(row);
       bytes += row.key.length + (row.value?.length ?? 0);
       if (bytes < CHUNK_BYTES) continue;

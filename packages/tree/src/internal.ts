@@ -5,7 +5,7 @@ export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keep
 export { keeperResults } from "./keeper/results.ts";
 export { writeMultiHeader, writeStat } from "./reads/reads.ts";
 export { EPOCH_MEMBERS_KEY, LINEAGE_KEY, MEMBERS_KEY, rowOfFormat, TABLE, unconfirmedRootIn } from "./store/schema.ts";
-export { rowsOfState, StoredState } from "./store/stored.ts";
+export { passwordHashesIn, rowsOfState, StoredState } from "./store/stored.ts";
 export { writePin } from "./writes/pin.ts";
 export { SEQUENCE_END } from "./writes/prepare.ts";
 export { type Operation, sessionIdOf } from "./writes/transaction.ts";

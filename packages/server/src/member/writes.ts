@@ -116,15 +116,17 @@ export class Writes {
       leading.command(proposal);
       return;
     }
-    const body = proposal.opcode === OpCode.createSession ? this.creationOf(session) : Buffer.alloc(0);
-    (forwarding as Forwarder).write(proposal, session, proposal.identities, body);
+    const forwarder = forwarding as Forwarder;
+    const body =
+      proposal.opcode === OpCode.createSession ? this.creationOf(session, forwarder.leader) : Buffer.alloc(0);
+    forwarder.write(proposal, session, proposal.identities, body);
   }
 
-  /** The session's timeout, and then the hash of its password, if every leader can take one. */
-  private creationOf(session: ServerSession): Buffer {
+  /** The session's timeout, and then the hash of its password, if it has one. */
+  private creationOf(session: ServerSession, leader: number): Buffer {
     const timeout = Buffer.alloc(4);
     timeout.writeInt32BE(session.timeoutMs);
-    const hash = this.sessions.passwords.hashToLog(session);
+    const hash = this.sessions.passwords.hashToForward(session, leader);
     return hash === undefined ? timeout : Buffer.concat([timeout, hash]);
   }
 

@@ -3,10 +3,11 @@
  * {@link rowsOfState} makes the rows of a new state from znodes that come from elsewhere. Backups, exports and imports
  * use this. They see a whole state once, in the order of its keys.
  */
-import type { StateChange } from "@rookery/storage";
+import type { StateChange, StateReader } from "@rookery/storage";
 import { AclList, OPEN_ACL_BYTES } from "../acl.ts";
 import { dueOf } from "../writes/due.ts";
 import { decodeRecord, encodeRecord, KIND, type Kind, longNameOf, Znode } from "../znode.ts";
+import { ALL_KEYS } from "./scanner.ts";
 import {
   aclBytesKey,
   aclIdKey,
@@ -116,10 +117,22 @@ export interface NewState {
   readonly root: NewZnode;
   /** Timeouts by session. */
   readonly sessions: ReadonlyMap<bigint, number>;
+  /** The hashes of the sessions' passwords, for those that have one. */
+  readonly passwordHashes?: ReadonlyMap<bigint, Uint8Array> | undefined;
   /** What consensus keeps with the state. */
   readonly consensus: Uint8Array;
   /** An aversion of the root whose ACL no operator has set. */
   readonly unconfirmedRoot?: number | undefined;
+}
+
+/** The {@link NewState.passwordHashes} of a stored state. */
+export function passwordHashesIn(state: StateReader): ReadonlyMap<bigint, Uint8Array> {
+  const hashes = new Map<bigint, Uint8Array>();
+  state.scan(TABLE.session, ALL_KEYS, (key, value) => {
+    const { passwordHash } = sessionIn(value);
+    if (passwordHash !== undefined) hashes.set(Buffer.from(key).readBigInt64BE(0), passwordHash);
+  });
+  return hashes;
 }
 
 interface Numbered {
@@ -132,7 +145,8 @@ interface Numbered {
  * The rows of a state, in the order in which an installation takes them. They contain no digest; the tree finds it
  * later.
  */
-export function* rowsOfState({ root, sessions, consensus, unconfirmedRoot }: NewState): Generator<StateChange, void> {
+export function* rowsOfState(state: NewState): Generator<StateChange, void> {
+  const { root, sessions, passwordHashes, consensus, unconfirmedRoot } = state;
   const lists = new Map<string, AclList>();
   // Most neighbours share one list, and its text takes longer than the rest of a row.
   let lastAcl: Uint8Array | undefined;
@@ -216,7 +230,7 @@ export function* rowsOfState({ root, sessions, consensus, unconfirmedRoot }: New
     [...sessions].map(([id, timeoutMs]) => ({
       table: TABLE.session,
       key: sessionKey(id),
-      value: sessionValue(timeoutMs),
+      value: sessionValue(timeoutMs, passwordHashes?.get(id)),
     })),
   );
   yield* sorted(ephemerals);

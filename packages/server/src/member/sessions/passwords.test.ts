@@ -111,6 +111,16 @@ describe("beside a server that knows only ZooKeeper's passwords", () => {
     expect(isPublic(await cluster.open(newer))).toBe(true);
   });
 
+  it("a local session keeps its secret password when it becomes global", async () => {
+    let isUnderWay = false;
+    const cluster = await Cluster.start({ ...LOCAL, ports: { isTakingOver: () => isUnderWay } });
+    const [home = 0, other = 0] = cluster.followers;
+    const client = await cluster.open(home);
+    isUnderWay = true;
+    await cluster.ask(client, requests.create(1, "/lock", "", CreateFlag.EPHEMERAL));
+    expect(await resumed(cluster, other, client.sessionId, client.password)).toEqual(["opened"]);
+  });
+
   it("new sessions get them until a takeover is finished", async () => {
     let isUnderWay = true;
     const cluster = await Cluster.start({ ports: { isTakingOver: () => isUnderWay } });
@@ -149,8 +159,8 @@ describe("beside a server that knows only ZooKeeper's passwords", () => {
       expect([alias === sessionId, shown]).toEqual([false, safe.sessionId]);
       const asker = member.connections.accept(new SessionTransport("127.0.0.1", 1));
       const facts: unknown[] = [admin.connections(), admin.watchers(), admin.watchedPaths(), admin.slowRequests()];
-    const page = consolePortOf(report);
-    facts.push(page.znode(`/lock-${sid}`), page.content(`/lock-${sid}`), page.watchers("/"));
+      const page = consolePortOf(report);
+      facts.push(page.znode(`/lock-${sid}`), page.content(`/lock-${sid}`), page.watchers("/"));
       if (role === "leader") facts.push(admin.expiries());
       const words = ["cons", "dump", "wchc", "wchp"].map((word) => answerWord(word, Buffer.alloc(0), asker, report));
       for (const text of [...facts, ...words].map(textOf)) {

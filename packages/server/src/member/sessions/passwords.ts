@@ -53,12 +53,17 @@ export class Passwords {
     return this.areSecret ? hashOf(this.derive("password", id)) : undefined;
   }
 
+  /** The hash that goes to this leader with the creation of a session. A leader of 1.8 would refuse one. */
+  hashToForward({ passwordHash }: Session<unknown>, leader: number): Uint8Array | undefined {
+    return this.older.has(leader) ? undefined : passwordHash;
+  }
+
   /**
-   * The hash that the creation of a session may carry now. Both its server and the leader decide that, because a server
-   * that has just started has not met all members yet.
+   * The hash that this leader logs. It decides again, because a server that has just started has not met all members
+   * yet. The client of a local session already has its password, so that one stays.
    */
   hashToLog({ passwordHash }: Session<unknown>): Uint8Array | undefined {
-    return this.areSecret ? passwordHash : undefined;
+    return this.areSecret || this.base.options.ensemble?.localSessions === true ? passwordHash : undefined;
   }
 
   /** The password of a session that this process has opened. */
