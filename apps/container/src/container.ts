@@ -66,6 +66,20 @@ export class Variables {
   }
 }
 
+/** The keys that demand authentication, HTTPS or an audit log, without their dots. No image passes them on. */
+const DEMANDS =
+  /^ZOO(KEEPER)?(SESSIONREQUIRE|ENFORCEAUTH|QUORUMAUTH\w*SASL$|ADMIN(FORCEHTTPS|NEEDCLIENTAUTH)|AUDITENABLE)/;
+
+/** Refuses a variable that asks for a protection, and that the image's family has not read. */
+export function refuseIgnoredProtections(variables: Variables): void {
+  for (const name of variables.unused().filter((name) => DEMANDS.test(name.replaceAll("_", "")))) {
+    if (/^(false|no)$/i.test(variables.get(name) ?? "")) continue;
+    throw new Refusal(
+      `${name} has no effect in this image. Use the ROOKERY_ variable that \`rookery settings\` lists, or remove it`,
+    );
+  }
+}
+
 export function split(text: string | undefined, separator: RegExp): readonly string[] {
   return (text ?? "")
     .split(separator)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Container, textOf, Variables, volumesIn } from "./container.ts";
+import { type Container, refuseIgnoredProtections, textOf, Variables, volumesIn } from "./container.ts";
 import { FAMILIES, familyOf } from "./family.ts";
 
 function planned(values: Record<string, string>, volumes: readonly string[] = [], called = "any") {
@@ -34,6 +34,24 @@ describe("image family detection", () => {
 });
 
 describe("environment variables", () => {
+  it.each([
+    ["ZOO_TLS_QUORUM_ENABLED", "ZOO_TLS_QUORUM_ENABLE"],
+    ["ZOO_TLS_CLIENT_KEYSTORE_FILE", "ZOO_TLS_CLIENT_ENABLE"],
+    ["ZOO_SERVER_USERS", "ZOO_ENABLE_AUTH"],
+    ["ZOO_QUORUM_SERVER_USERS", "ZOO_ENABLE_QUORUM_AUTH"],
+  ])("%s is refused unless %s is set", (name, needed) => {
+    expect(() => planned({ [name]: "true" }, [], "bitnami")).toThrow(`${name} has no effect without ${needed}`);
+    expect(() => planned({ [name]: "true", [needed]: "no" }, [], "bitnami")).not.toThrow();
+  });
+
+  it.each(["ZOOKEEPER_SESSION_REQUIRE_CLIENT_SASL_AUTH", "ZOO_ENFORCE_AUTH_ENABLED"])(
+    "%s is refused if it is on, since no image passes it on",
+    (name) => {
+      expect(() => refuseIgnoredProtections(new Variables({ [name]: "true" }))).toThrow(`${name} has no effect`);
+      expect(() => refuseIgnoredProtections(new Variables({ [name]: "false" }))).not.toThrow();
+    },
+  );
+
   it("unused environment variables are reported, except those of Kubernetes services", () => {
     const values = { ZOO_MY_ID: "2", ZOO_TIK_TIME: "1", ZOO_HEAP_SIZE: "", ZOOKEEPER_SERVICE_HOST: "10.0.0.1" };
     expect(planned(values).unused).toEqual(["ZOO_TIK_TIME"]);

@@ -8,7 +8,17 @@ import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, wri
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseProperties } from "@rookery/config/internal/text";
-import { type Container, idOf, type Plan, Refusal, refuseRemoved, textOf, Variables, volumesIn } from "./container.ts";
+import {
+  type Container,
+  idOf,
+  type Plan,
+  Refusal,
+  refuseIgnoredProtections,
+  refuseRemoved,
+  textOf,
+  Variables,
+  volumesIn,
+} from "./container.ts";
 import { FAMILIES, familyOf } from "./family.ts";
 import { takeOver } from "./take-over.ts";
 
@@ -38,6 +48,7 @@ function prepare(container: Container): void {
   const family = familyOf(called, container);
   const plan = FAMILIES[family](container);
   const named = idOf("ZOO_IMPORT_FROM", variables.get("ZOO_IMPORT_FROM"));
+  refuseIgnoredProtections(variables);
   const unused = variables.unused();
   if (unused.length > 0)
     report(`variables are read as by the ${family} image. These have no effect: ${unused.join(", ")}`);

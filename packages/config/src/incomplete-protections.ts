@@ -64,8 +64,12 @@ function* checkSwitches(chosen: Selection, ensemble: Ensemble | undefined): Gene
   }
 
   const hasAdminTls = values["admin.forceHttps"] === true || values["admin.portUnification"] === true;
-  if (!hasAdminTls && values["admin.enableServer"] !== false)
-    yield* refuse(["admin.needClientAuth"], "admin.forceHttps=true: add that, or remove this setting");
+  if ((!hasAdminTls || lacks("admin.forceHttps")) && values["admin.enableServer"] !== false) {
+    yield* refuse(
+      ["admin.needClientAuth"],
+      "admin.forceHttps=true: add that. To serve plain HTTP without a certificate too, set it to false and admin.portUnification to true",
+    );
+  }
 
   // The admin port uses the stores of either side, and the clients' trust store names its callers. It has its own
   // switch for client certificates.

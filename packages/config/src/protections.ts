@@ -1,6 +1,6 @@
 /** What the table of settings says about protections: which keys decide one, and which values weaken it. */
 import type { Setting } from "./settings/setting.ts";
-import { isSetting, SETTINGS } from "./settings.ts";
+import { isSetting, SETTING_KEYS, SETTINGS } from "./settings.ts";
 import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
 
 export type Effect = "protects" | "weakens" | "none";
@@ -15,6 +15,8 @@ const FOUR_LETTER_WORDS = "4lw.commands.whitelist";
 const PROTOCOLS_KEY = /protocols?$/i;
 /** Matches `TLSv1` and `TLSv1.3,TLSv1.1`, but not `TLSv1.2`. */
 const OLD_TLS = /(^|,)\s*TLSv1(\.1)?\s*(,|$)/;
+
+export const PROTECTIVE_KEYS = SETTING_KEYS.filter((key) => SETTINGS[key].protection !== "none");
 
 /** Whether a setting, or one of ZooKeeper's keys that this server refuses, decides a protection. */
 export function isProtective(key: string | undefined): boolean {

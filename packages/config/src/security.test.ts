@@ -220,6 +220,27 @@ describe("a line that ZooKeeper ignores", () => {
   });
 });
 
+describe("a protective setting inside other text", () => {
+  const PROPERTY = "zookeeper.enforceQuota=true";
+
+  it.each(["\u2013D", "D", "-d", "--D", "-D ", "-Xmx1g-D"])("a JVM flag that begins with %j is refused", (start) => {
+    expect(refused(inputOf("", { JVMFLAGS: `${start}${PROPERTY}` }))).toEqual(["-Dzookeeper.enforceQuota"]);
+  });
+
+  it.each(["export ", "autopurge.purgeInterval=1", "dataDir=/data"])(
+    "a line that begins with %j is refused",
+    (start) => {
+      expect(refusal(inputOf(`${start}enforceQuota=true`))).toContain("has enforceQuota in its value");
+    },
+  );
+
+  it("the flags of other programs, the takeover's flags and a subject with a number sign start", () => {
+    const JVMFLAGS = "-Dcluster.id=a -Dclustered=true -Dsolr.clusterId=a -Dzookeeper.auditlog.file=a";
+    const text = `takeover.jvmFlags=-D${PROPERTY}\nX509AuthenticationProvider.superUser=CN=Team #1,O=a`;
+    expect(refusal(inputOf(text, { JVMFLAGS }))).toBe("");
+  });
+});
+
 describe("half of a protection", () => {
   const ENSEMBLE = "myid=1\nserver.1=a:1:2;3\nserver.2=b:1:2;3";
   const PROMETHEUS = "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
@@ -227,6 +248,7 @@ describe("half of a protection", () => {
   it.each([
     ["enforce.auth.schemes=sasl", "enforce.auth.enabled=false"],
     ["admin.needClientAuth=true", "admin.forceHttps=true"],
+    ["admin.needClientAuth=true\nadmin.portUnification=true", "admin.forceHttps=false"],
     ["audit.file=/audit", "audit.enable=true"],
     ["ssl.keyStore.location=/k", "secureClientPort=2281"],
     ["ssl.keyStore.location=/k", "admin.forceHttps=true"],

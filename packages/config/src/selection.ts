@@ -20,7 +20,7 @@ export class Selection {
     const { allowed, secret }: Setting = SETTINGS[key];
     // Any text is a valid name, path or list, so the words of a comment would become part of it. A password may have a
     // #.
-    const hasComment = isProtective(key) && secret !== true && isCommented(given.value);
+    const hasComment = isProtective(key) && secret !== true && hasCommentIn(key, given.value);
     if (!hasComment && this.#take(key, given)) return [];
     const mistake =
       key === "security.auth_to_local" && !hasComment
@@ -58,4 +58,9 @@ export class Selection {
     this.#origins.set(key, given);
     return true;
   }
+}
+
+/** A certificate's subject may have a number sign, as in `CN=Team #1`. */
+function hasCommentIn(key: SettingKey, value: string): boolean {
+  return key === "X509AuthenticationProvider.superUser" ? /\s#(\s|$)/.test(value) : isCommented(value);
 }

@@ -6,6 +6,14 @@ type Get = (name: string) => string | undefined;
 const LEVELS: Readonly<Record<string, string>> = { all: "debug", trace: "debug", fatal: "error", off: "silent" };
 const SEPARATOR = /[;,\s]/;
 
+/** Each switch of a protection, and the variables that have no effect without it. They include its misspellings. */
+const SWITCHES: readonly (readonly [name: string, dependents: RegExp])[] = [
+  ["ZOO_TLS_CLIENT_ENABLE", /^ZOO_TLS_CLIENT_/],
+  ["ZOO_TLS_QUORUM_ENABLE", /^ZOO_TLS_QUORUM_/],
+  ["ZOO_ENABLE_AUTH", /^ZOO_SERVER_(USER|PASSWORD)/],
+  ["ZOO_ENABLE_QUORUM_AUTH", /^ZOO_QUORUM_(SERVER|LEARNER)_/],
+];
+
 export function bitnami({ variables, read, memory }: Container): Plan {
   // NAME_FILE names a file with the value of NAME.
   const get: Get = (name) => {
@@ -13,6 +21,11 @@ export function bitnami({ variables, read, memory }: Container): Plan {
     const path = variables.get(`${name}_FILE`);
     return path === undefined ? value : read(path).replace(/^\uFEFF|[\r\n]+$/g, "") || undefined;
   };
+  for (const [name, dependents] of SWITCHES) {
+    const [given] = variables.names(dependents);
+    if (given !== undefined && isOn(get, name) === undefined)
+      throw new Refusal(`${given} has no effect without ${name}. Set that to yes, or to no to go without`);
+  }
   const hasAuth = isOn(get, "ZOO_ENABLE_AUTH");
   const hasQuorumAuth = isOn(get, "ZOO_ENABLE_QUORUM_AUTH");
   if (!hasAuth && isOn(get, "ALLOW_ANONYMOUS_LOGIN") === false)

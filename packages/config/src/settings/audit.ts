@@ -27,7 +27,7 @@ export const AUDIT = {
   ),
   "audit.file": setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Audit log",
-    protection: "none",
+    protection: "restricts",
     to: "program",
     fallback: "standard error",
     help: "Path of the audit log. Its directory is created if missing.",

@@ -11,7 +11,7 @@ import {
   warning,
 } from "../input.ts";
 import { cleanValue, familyOf, misspeltProtection, unknownKey } from "../keys.ts";
-import { isProtective } from "../protections.ts";
+import { isProtective, PROTECTIVE_KEYS } from "../protections.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { isSetting } from "../settings.ts";
 import { checkIgnoredName, checkMisread } from "../system-properties.ts";
@@ -57,6 +57,14 @@ export function* entriesOf({
       yield protective === undefined
         ? warning("CONFIG_LINE_CONTINUED", `${text} (${place})`)
         : problem({ key: "", value: "", place, source: "file" }, `${text}: remove it`);
+    }
+    // The takeover's commands and flags may name ZooKeeper's settings.
+    const buried = name.startsWith("takeover.")
+      ? undefined
+      : PROTECTIVE_KEYS.find((key) => entry.value.includes(`${key}=`));
+    if (buried !== undefined && protective === undefined) {
+      const wrong = { key: name, value: "", place, source: "file", near: buried, secret: true } as const;
+      yield problem(wrong, `has ${buried} in its value, where it has no effect: begin a line with that key`);
     }
     // A system property's name was copied into the file. ZooKeeper would prefix it with `zookeeper.` again.
     const key = name.replace(/^zookeeper\./, "");

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
 import { cleanValue, isRemoved, misspeltProtection, unknownKey } from "../keys.ts";
-import { isProtective } from "../protections.ts";
+import { isProtective, PROTECTIVE_KEYS } from "../protections.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { isSetting } from "../settings.ts";
 import { checkIgnoredName, checkMisread, isPropertyName, jvmFlagOf } from "../system-properties.ts";
@@ -33,7 +33,7 @@ const JAVA_VARIABLE = /_OPTIONS$/;
 /** Every setting that is not protective may be given in these. Elsewhere only ZooKeeper's system properties count. */
 const EXPLICIT_ORIGINS = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
 /** Properties that nearly every start script sets, for the Java server's logging. */
-const LOGGING_PROPERTIES = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
+const LOGGING_PROPERTIES = /^zookeeper\.(log|auditlog|tracelog|root|console|jmx)\./;
 
 /**
  * The command line that a JVM would have, its system properties, and what was found while it was put together.
@@ -94,10 +94,17 @@ export function* fromJvm(input: ConfigurationInput, jvm = jvmOf(input, "unneeded
     const setting = listOfKey(key) ?? key;
     if (isRemoved(key)) given.set(key, one);
     else if (!isSetting(setting)) {
-      const near = isForJaas(name) ? undefined : misspeltProtection(name);
+      const near = isForJaas(name) || !mayBeMisspelt(name) ? undefined : misspeltProtection(name);
+      const buried = protectiveFlagIn(flag.word);
       if (near !== undefined)
         yield unknownKey({ ...one, key: `-D${name}` }, near, jvmFlagOf(near) ?? `${near} in zoo.cfg`);
-      else if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
+      else if (buried !== undefined) {
+        const wrong = { ...one, key: buried, value: "", near: buried.replace(/^-D(zookeeper\.)?/, ""), secret: true };
+        yield problem(
+          wrong,
+          `is in a malformed JVM flag: write ${buried}=VALUE, with a plain dash, as a word of its own`,
+        );
+      } else if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
       else if (flag.word.startsWith("-") && !isForJaas(name)) unused.push(flag);
     } else if (isPropertyName(name)) {
       const checked = checkMisread(one, one.value === value);
@@ -110,6 +117,18 @@ export function* fromJvm(input: ConfigurationInput, jvm = jvmOf(input, "unneeded
   if (unused.length === 0) return;
   const text = `these JVM flags have no effect: ${describeFlags(unused).join("; ")}`;
   yield unused.some(isServerFlag) ? warning("JVM_FLAGS_IGNORED", text) : note("JVM_FLAGS_IGNORED", text);
+}
+
+/** The properties of other programs, such as `cluster.id`, may resemble a setting by chance. */
+function mayBeMisspelt(name: string): boolean {
+  return /^(zo|java\.security\.)/i.test(name) && !LOGGING_PROPERTIES.test(name);
+}
+
+/** The flag of a protective setting whose property a word assigns, as after an en dash or a missing space. */
+function protectiveFlagIn(word: string): string | undefined {
+  return PROTECTIVE_KEYS.flatMap((key) => jvmFlagOf(key) ?? []).find((flag) =>
+    ["=", ":"].some((sign) => word.includes(`${flag.slice("-D".length)}${sign}`)),
+  );
 }
 
 /** Whether a flag is meant for the server itself, and not for the JVM or a library. */

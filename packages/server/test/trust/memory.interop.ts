@@ -63,6 +63,7 @@ beforeAll(async () => {
       "ssl.quorum.trustStore.location": trust,
       "admin.enableServer": true,
       "admin.serverPort": adminPort,
+      "admin.forceHttps": false,
       "admin.portUnification": true,
       "admin.needClientAuth": true,
       "java.security.auth.login.config": file("jaas.conf", logins),
