@@ -506,9 +506,11 @@ describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
     expect(await withContents(copy, pathsOf)).toEqual(expect.arrayContaining([...ALL, "/since"]));
     for (const copyOfRookerys of [
       () => exported(dataDir, work),
-      () => backUp(dataDir, join(work, "full.backup")),
       () => recover({ directory: dataDir, isDryRun: false, isClone: false, signal }),
     ])
       await expect(copyOfRookerys()).rejects.toThrow("ZooKeeper may have newer writes");
+    // A schedule that goes on must not record that nothing was written since.
+    await backUp(dataDir, join(work, "backups/"));
+    await expect(backUp(dataDir, join(work, "backups/"), true)).rejects.toThrow("No leader confirm");
   });
 });

@@ -17,9 +17,9 @@ export interface Source {
   readonly bytes: Readable;
   /** Whether a running server gives the backup. */
   readonly online: boolean;
-  /** Set if files of a stopped server's log are missing, and the state has all their writes. */
+  /** Set if files of a stopped server's log are missing, and the state has all their writes, or if ZooKeeper may have newer writes. */
   readonly note?: string | undefined;
-  /** Set if writes may be lost with such files, or if ZooKeeper may have newer ones. */
+  /** Set if writes may be lost with such files. */
   readonly problem?: string | undefined;
   close(): Promise<void>;
 }
@@ -32,6 +32,7 @@ export async function openSource(
 ): Promise<Source> {
   const bytes = await askForBackup(directory, after, undefined, signal);
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
+  // Such a copy is backed up like a stopped member, which cannot know about later writes either.
   const [outdated] = await writesOfZooKeeper(directory);
   const engine = await readStopped(directory, { mayLackLog: true });
   const objection = await unmountedLogText(directory, engine);
@@ -46,7 +47,7 @@ export async function openSource(
   const lost = lostLogText(directory, engine);
   const remarks = mayLackWrites(engine)
     ? { problem: `${lost} The backup was written without them.` }
-    : { problem: outdated?.text, note: lost };
+    : { note: outdated?.text ?? lost };
   return {
     bytes: Readable.from(chunks, { objectMode: false }),
     online: false,

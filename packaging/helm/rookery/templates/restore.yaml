@@ -15,6 +15,8 @@ metadata:
 spec:
   clusterIP: None
   selector: {{ include "rookery.restoreSelector" . }}
+  # Nothing listens there. Some DNS servers publish no service without a port.
+  ports: [{ name: unused, port: 8080 }]
 ---
 apiVersion: batch/v1
 kind: Job
