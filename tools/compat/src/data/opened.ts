@@ -38,9 +38,9 @@ export class Opened {
     }
   }
 
-  /** Restores `backups/` into a new data directory, and serves that. */
+  /** Restores `backups/` as a clone, since other checks may use its servers' ports, and serves that. */
   async expectRestored(name: string, flags: readonly string[], expected = this.znodes): Promise<void> {
-    await this.context.output(["restore", "backups/", "--data-dir", name, ...flags]);
+    await this.context.output(["restore", "backups/", "--clone", "--data-dir", name, ...flags]);
     const server = await this.context.standalone(name);
     await this.expectTree([server], expected);
     await server.kill();
