@@ -36,7 +36,7 @@ async function read(context: Context, archive: Archive): Promise<void> {
     ["log", data],
     ["verify", data],
     ["backup", "-", "--data-dir", data],
-    ["export", "exported", "--data-dir", data, ...(ids.length > 1 ? ["--without-newer-writes"] : [])],
+    ["export", "exported", "--data-dir", data, "--without-newer-writes"],
   ]) {
     context.step = `rookery ${args[0]}`;
     const { status, stderr } = await context.run(args);
