@@ -6,7 +6,7 @@ import { Stand } from "./stand.ts";
 
 it("opens a tree of a million znodes, and finds the last of 100,000 children", async () => {
   const shelves = Object.fromEntries(Array.from({ length: 9 }, (_, at) => [`shelf-${at}`, 100_000]));
-  await using stand = await Stand.open((directory) => writeTree(directory, { large: 100_000, ...shelves }));
+  await using stand = await Stand.open({ fill: (directory) => writeTree(directory, { large: 100_000, ...shelves }) });
   const { page } = stand;
   await stand.visit("#/tree/large");
   await page.getByText("(100,000)").first().waitFor();

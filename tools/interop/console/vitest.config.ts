@@ -8,5 +8,11 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   // A hang is what this is for: a busy machine takes many times as long as a quiet one.
-  test: { include: ["console/*.interop.ts"], testTimeout: 300_000, hookTimeout: 60_000 },
+  test: {
+    include: ["console/*.interop.ts"],
+    testTimeout: 300_000,
+    hookTimeout: 60_000,
+    fileParallelism: false,
+    expect: { poll: { timeout: 120_000 } },
+  },
 });
