@@ -36,7 +36,8 @@ it("hides protected data in every tab after a logout, and admits a logout that h
 
   await page.route(/logout/, (route) => route.abort(), { times: 1 });
   await page.getByRole("button", { name: "Log out" }).click();
-  await page.getByText("you are still logged in").waitFor();
+  await page.getByText("Logout failed").waitFor();
+  await page.getByText("ann", { exact: true }).waitFor();
   await page.getByRole("button", { name: "Log out" }).click();
   await other.getByText("classified").waitFor(GONE);
   await other.getByRole("banner").getByRole("button", { name: "Log in" }).waitFor();

@@ -35,7 +35,7 @@ export function LimitsScreen() {
   const send = (request: SetLimitsRequest) =>
     void change.run(async () => {
       await post("limits", request);
-      again();
+      await again();
     });
   const rows = Object.entries(data?.limits ?? {}).flatMap(([target, values]) =>
     Object.entries(values).map(([name, value]) => ({ target, name, value })),

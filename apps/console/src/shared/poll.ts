@@ -12,7 +12,8 @@ export interface Polled<T> {
   readonly problem: Error | undefined;
   /** No answer has come yet, for long enough to show a loading note. */
   readonly isSlow: boolean;
-  again(): void;
+  /** Asks now. Resolves when a request that began after this call has ended, or when the poll has. */
+  again(): Promise<void>;
 }
 
 const SLOW_MS = 300;
@@ -42,38 +43,44 @@ export function usePoll<T>(request: string, everyMs: number, question: (signal: 
   const [isSlow, setSlow] = useState(false);
   const asking = useRef(question);
   asking.current = question;
-  const kick = useRef(() => {});
+  const kick = useRef(async () => {});
   useEffect(() => {
     const ending = new AbortController();
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isBusy = false;
-    /** A change was made while a request was under way, whose answer may lack it. */
-    let isWanted = false;
+    /** The callers of `again` for whom no request has begun yet. */
+    const waiting: (() => void)[] = [];
     const slow = setTimeout(() => setSlow(true), SLOW_MS);
     const run = async () => {
       clearTimeout(timer);
-      isWanted = isBusy;
       if (isBusy || ending.signal.aborted || document.hidden) return;
       isBusy = true;
+      const served = waiting.splice(0);
       const outcome: { data?: T; problem?: Error } = await asking.current(ending.signal).then(
         (data) => ({ data }),
         (problem: Error) => ({ problem }),
       );
       isBusy = false;
+      for (const resolve of served) resolve();
       if (ending.signal.aborted) return;
       const isLost = outcome.problem instanceof Lost;
       recordAnswer(ending, !isLost);
       setState((before) => ({ ...(isLost && before.key === key ? before : { key }), ...outcome }));
       clearTimeout(slow);
       setSlow(false);
-      timer = setTimeout(run, isWanted ? 0 : everyMs);
+      timer = setTimeout(run, waiting.length > 0 ? 0 : everyMs);
     };
     const again = () => void run();
-    kick.current = again;
+    kick.current = () =>
+      new Promise((resolve) => {
+        waiting.push(resolve);
+        again();
+      });
     document.addEventListener("visibilitychange", again);
     again();
     return () => {
       ending.abort();
+      for (const resolve of waiting) resolve();
       recordAnswer(ending, true);
       clearTimeout(timer);
       clearTimeout(slow);

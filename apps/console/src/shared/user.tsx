@@ -76,7 +76,7 @@ export function Login() {
         <>
           {isStuck && (
             <span class="broken" role="alert">
-              ■ Logout failed: you are still logged in.
+              ■ Logout failed
             </span>
           )}
           <span title="Your credentials">{name}</span>

@@ -12,7 +12,7 @@ export interface AclTabProps {
   readonly path: string;
   /** Undefined while the znode cannot be shown. */
   readonly znode: ZnodeAnswer | undefined;
-  onDone(): void;
+  onDone(): Promise<void>;
 }
 
 export function AclTab({ path, znode, onDone }: AclTabProps) {
@@ -28,10 +28,7 @@ export function AclTab({ path, znode, onDone }: AclTabProps) {
         isReadable={znode !== undefined}
         onRebase={rebase}
         onCancel={() => setEditing(false)}
-        onDone={() => {
-          setEditing(false);
-          onDone();
-        }}
+        onDone={() => onDone().then(() => setEditing(false))}
       />
     );
   if (znode === undefined) return null;
@@ -79,7 +76,7 @@ interface EditorProps {
   readonly base: ZnodeState;
   readonly isReadable: boolean;
   onRebase(base: ZnodeState): void;
-  onDone(): void;
+  onDone(): Promise<void>;
   onCancel(): void;
 }
 
@@ -103,7 +100,7 @@ function AclEditor({ path, base, isReadable, onRebase, onDone, onCancel }: Edito
     const request: AclRequest = { path, acl: entries, czxid, aversion, isConfirmed: isWarned };
     void change.run(async () => {
       await post("acl", request);
-      onDone();
+      await onDone();
     });
   };
   if (!isReadable && !isUnsaved) return null;

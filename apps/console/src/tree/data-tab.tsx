@@ -30,7 +30,7 @@ export interface DataTabProps {
   readonly znode: ZnodeAnswer | undefined;
   /** The display form that the URL selects. */
   readonly form: string | null;
-  onDone(): void;
+  onDone(): Promise<void>;
 }
 
 interface Readable {
@@ -59,10 +59,7 @@ export function DataTab({ path, znode, form: said, onDone }: DataTabProps) {
           isReadable={current !== undefined}
           onCancel={() => setEditing(false)}
           onRebase={rebase}
-          onDone={() => {
-            setEditing(false);
-            onDone();
-          }}
+          onDone={() => onDone().then(() => setEditing(false))}
         />
       </>
     );
@@ -150,7 +147,7 @@ interface EditorProps {
   readonly isReadable: boolean;
   readonly form: Form;
   onRebase(data: Readable): void;
-  onDone(): void;
+  onDone(): Promise<void>;
   onCancel(): void;
 }
 
@@ -184,7 +181,7 @@ function Editor({ path, base, form: first, isReadable, onRebase, onDone, onCance
     const request: SetRequest = { path, data, czxid: base.stat.czxid, version: base.stat.version };
     void change.run(async () => {
       await post("set", request);
-      onDone();
+      await onDone();
     });
   };
   const choose = (whose: "theirs" | "mine") => {

@@ -2,6 +2,7 @@
 import { useCallback, useEffect } from "preact/hooks";
 import { type Address, go, treeHash } from "../shared/address.ts";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
+import { Refused } from "../shared/server.ts";
 import { PathBox } from "./path-box.tsx";
 import { TreeList } from "./tree-list.tsx";
 import { useTree } from "./use-tree.ts";
@@ -18,11 +19,14 @@ export function TreeScreen({ address: { path, query } }: { readonly address: Add
     tree.isLoaded &&
     tree.lines.some(({ path }) => path === "/zookeeper") &&
     tree.lines.every(({ path }) => /^\/(zookeeper(\/.*)?)?$/.test(path));
+  // The open znode's panel explains this refusal.
+  const isRepeated =
+    path !== undefined && tree.problem instanceof Refused && tree.problem.refusal.code === "not admitted";
   return (
     <main class={path === undefined ? "tree-screen" : "tree-screen has-open"}>
       <section class="tree-side" aria-label="Tree">
         <PathBox path={path} onGo={open} />
-        {tree.problem !== undefined && !tree.isLoaded && <Problem error={tree.problem} />}
+        {tree.problem !== undefined && !tree.isLoaded && !isRepeated && <Problem error={tree.problem} />}
         {tree.problem === undefined && !tree.isLoaded && <Loading shown what="the tree" />}
         {isEmpty && (
           <p class="empty-tree">

@@ -37,9 +37,10 @@ export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
   const form = query.get("as");
   // Whoever has changed the view has agreed to discard what was typed.
   useLayoutEffect(() => setCreating(false), [tab, form]);
+  // An editor closes only when its change is on the screen, so that the next edit begins from there.
   const done = () => {
-    again();
     onChanged();
+    return again();
   };
   const beginCreate = () => withLogin(() => setCreating(true));
   const beginDelete = () => withLogin(() => setDeleting(true));
@@ -74,7 +75,7 @@ export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
           </p>
         </>
       )}
-      {isCreating && <CreateForm parent={path} onDone={done} onClose={() => setCreating(false)} />}
+      {isCreating && <CreateForm parent={path} onDone={onChanged} onClose={() => setCreating(false)} />}
       {isDeleting && (
         <DeleteForm
           znode={data}

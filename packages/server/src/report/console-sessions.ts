@@ -2,6 +2,7 @@
  * The console's changes and watches. Each has a session of its own with the visitor's address and identities, so that
  * ACLs, limits and the audit log treat the visitor as a client.
  */
+import { isIP } from "node:net";
 import {
   type Acl,
   CreateFlag,
@@ -99,7 +100,8 @@ export async function watch(
 function sessionOf(member: Member, { address, identities }: ConsoleUser): OwnSession {
   return new OwnSession(
     member,
-    address,
+    // Behind a proxy the address is the text of a header.
+    isIP(address) !== 0 ? address : "0.0.0.0",
     identities.filter(({ scheme }) => scheme !== "ip"),
   );
 }

@@ -68,7 +68,7 @@ export class OwnSession implements Transport {
       readOnly: true,
     });
     const { timeoutMs } = connectResponse.decode(new JuteReader(await this.exchange(out.take())));
-    if (this.isEnded) throw new SessionLostError();
+    if (this.isEnded || timeoutMs <= 0) throw new SessionLostError();
     this.pinging = this.member.base.runtime.every(timeoutMs / 3, () => {
       const ping = new JuteWriter();
       ping.int(Xid.ping);
