@@ -34,7 +34,9 @@ const authority = createAuthority({ commonName: "ca", ...days(-900, 900) });
 const strangeAuthority = createAuthority({ commonName: "other", ...days(-900, 900) });
 
 function withTicket(principal: string, service = SERVICE, lateMs = 0): ConnectOptions {
-  const fetch = fromKdc({ keytab: new Keytab(keytabOf(principal), principal), krb5Conf: KRB5_CONF }, Date.now);
+  // The client may ask for RC4, so that the server decides.
+  const krb5Conf = write("client.conf", `include ${KRB5_CONF}\n[libdefaults]\nallow_weak_crypto = true\n`);
+  const fetch = fromKdc({ keytab: new Keytab(keytabOf(principal), principal), krb5Conf }, Date.now);
   const begin = async () => new GssapiCaller(await fetch(service), Date.now() - lateMs);
   return { sasl: { mechanism: "GSSAPI", begin } };
 }
