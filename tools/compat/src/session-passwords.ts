@@ -22,7 +22,7 @@ export async function expectSecretPasswords(context: Context, ports: readonly nu
     // A server may not be connected yet to the one that has restarted last.
     await until(`a secret password on port ${port}`, [], async () => {
       const session = await openSession(port);
-      const guessed = { ...session, password: Buffer.from(sessionPassword(session.sessionId)) };
+      const guessed = { ...session, password: Buffer.from(sessionPassword(session.id)) };
       return !(await resumes(port, guessed)) && (await resumes(port, session));
     });
   }
