@@ -126,8 +126,8 @@ export function newerWrites({ newer, mute, refusals, failure }: Answers, remedy:
 }
 
 /**
- * For the commands that give up the servers which are gone. A lost host never refuses a connection, so silence counts as
- * a refused connection does. Undefined if every host has responded.
+ * For the commands that give up the servers which are gone. A lost host never refuses a connection, so silence counts
+ * as a refused connection does. Undefined if every host has responded.
  */
 export function lostHostsText({ unreachable }: Answers): string | undefined {
   if (unreachable.length === 0) return undefined;

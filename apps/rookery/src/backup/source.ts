@@ -17,7 +17,10 @@ export interface Source {
   readonly bytes: Readable;
   /** Whether a running server gives the backup. */
   readonly online: boolean;
-  /** Set if files of a stopped server's log are missing, and the state has all their writes, or if ZooKeeper may have newer writes. */
+  /**
+   * Set if files of a stopped server's log are missing, and the state has all their writes, or if ZooKeeper may have
+   * newer writes.
+   */
   readonly note?: string | undefined;
   /** Set if writes may be lost with such files. */
   readonly problem?: string | undefined;
