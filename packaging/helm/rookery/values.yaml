@@ -45,12 +45,14 @@ backup:
   resources:
     requests: { cpu: 10m, memory: 128Mi }
 
-# Restores a backup, once, into an ensemble whose volumes are all empty. The next upgrade must disable it, and empty from,
-# toTime and ensemble, since --reuse-values would apply them to the next restore.
+# Restores a backup, once, into an ensemble whose volumes are all empty. The next upgrade must disable it, and reset from,
+# clone, toTime and ensemble, since --reuse-values would apply them to the next restore.
 restore:
   enabled: false
-  # Default: the backup target. Another bucket, or a path below /backups, clones another ensemble.
+  # Default: the backup target. Otherwise another bucket, or a path below /backups.
   from: ""
+  # Whether to make a copy beside the backup's ensemble, which goes on, as for staging.
+  clone: false
   # The point in time to restore. Default: the latest. Example: "2026-01-31T12:00:00Z".
   toTime: ""
   # The id that `rookery verify` prints, if unrelated ensembles share the backup target.

@@ -12,12 +12,10 @@ import { writeNewFile } from "./new-file.ts";
 import { othersNote } from "./other-ensembles.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
-import { openSource, type Source } from "./source.ts";
+import { openSource, type Source, type SourceServer } from "./source.ts";
 import { unlessStalled, type Watched } from "./stall.ts";
 
-export interface BackupRequest {
-  /** The data directory. */
-  readonly directory: string;
+export interface BackupRequest extends SourceServer {
   /** A file, a directory, or `-` for standard output. */
   readonly target: string;
   readonly incremental: boolean;
@@ -72,7 +70,7 @@ export async function expectBackups(directory: string): Promise<void> {
 }
 
 async function write(request: BackupRequest, { signal, onProgress }: Watched): Promise<Written> {
-  const { directory, target, fullEveryMs, compress, keep, keepMs, encryptTo = [] } = request;
+  const { target, fullEveryMs, compress, keep, keepMs, encryptTo = [] } = request;
   const incremental = request.incremental || keepMs !== undefined;
   checkTarget(target);
   if (fullEveryMs !== undefined && !incremental)
@@ -90,11 +88,11 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
       "--encrypt-to requires a backup directory or a bucket. For a single file: rookery backup - | age -r KEY > FILE",
     );
   }
-  if (target === "-") return toStandardOutput(directory, compress, signal);
+  if (target === "-") return toStandardOutput(request, compress, signal);
   const progress = new Progress("backing up");
   if (!toDirectory) {
     const path = compress && !target.endsWith(".gz") ? `${target}.gz` : target;
-    return toFile(directory, path, progress, { signal, onProgress });
+    return toFile(request, path, progress, { signal, onProgress });
   }
   const add = (bytes: number) => {
     progress.add(bytes);
@@ -107,7 +105,7 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
       async (after) => {
         // A stopped server's directory can be opened only once at a time.
         await opened.pop()?.close();
-        const source = await openSource(directory, after, signal);
+        const source = await openSource(request, after, signal);
         opened.push(source);
         return source.bytes;
       },
@@ -158,9 +156,9 @@ function outcomeOf(run: Run, target: string, progress: Progress, online: boolean
   };
 }
 
-async function toFile(directory: string, path: string, progress: Progress, watched: Watched): Promise<Outcome> {
+async function toFile(server: SourceServer, path: string, progress: Progress, watched: Watched): Promise<Outcome> {
   const { signal, onProgress } = watched;
-  const source = await openSource(directory, undefined, signal);
+  const source = await openSource(server, undefined, signal);
   const check = new Check("The backup");
   try {
     const bytes = checked(source.bytes, check);
@@ -179,14 +177,14 @@ async function verifyDraft(draft: string, onProgress: () => void): Promise<void>
   for await (const _ of checked(partAt(draft).open(), check)) onProgress();
 }
 
-async function toStandardOutput(directory: string, compress: boolean, signal: AbortSignal): Promise<Outcome> {
+async function toStandardOutput(server: SourceServer, compress: boolean, signal: AbortSignal): Promise<Outcome> {
   const { stdout } = process;
   if (stdout.isTTY) {
     throw new Refusal(
       "Standard output is a terminal, which would corrupt the backup. Redirect it to a file or a pipe, and omit -t from docker exec, kubectl exec and ssh.",
     );
   }
-  const source = await openSource(directory, undefined, signal);
+  const source = await openSource(server, undefined, signal);
   const check = new Check("The backup");
   try {
     const bytes = checked(source.bytes, check);

@@ -81,7 +81,13 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
       await run(done, async (signal) => {
         const { incremental = false, compress = false, encryptTo = [], fullEvery: fullEveryMs } = options;
         const how = { incremental, compress, keep: undefined, ...options.keep, encryptTo, fullEveryMs };
-        const { line, problem, note } = await backup({ directory: server.directory, target, ...how, signal });
+        const { line, problem, note } = await backup({
+          directory: server.directory,
+          config: options.config,
+          target,
+          ...how,
+          signal,
+        });
         if (line !== "") say(line);
         if (note !== undefined) process.stderr.write(`${note}\n`);
         if (problem !== undefined) throw new Refusal(problem);

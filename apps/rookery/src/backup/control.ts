@@ -68,7 +68,7 @@ export function requireCurrentState({ isCurrent, full }: BackupJob): void {
   if (!isCurrent)
     throw new Refusal(
       "No leader confirms this server's data, so acknowledged writes may be missing. Use a server that has a leader. " +
-        'If there is none, stop all servers, and export the one for which "rookery verify" shows the highest zxid.',
+        'If no majority can be started, stop all servers, and export the one for which "rookery verify" shows the highest zxid, with --without-newer-writes.',
     );
 }
 

@@ -126,6 +126,7 @@ async function expectOutcome(copying: Promise<readonly string[]>, work: string, 
 // kills mutation: loss-needs-flag
 // kills mutation: newer-survivor-counts
 // kills mutation: export-hears-all-voters
+// kills mutation: stopped-backup-asks-others
 // kills mutation: restore-asks-first
 // kills mutation: restore-finds-predecessor
 describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
@@ -210,7 +211,7 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
 
   const IN_USE = { recover: /is in use/, rollback: /Two at once would destroy it/ };
   /** The export goes on only with a flag, since it cannot know what the stopped servers have. */
-  const ALL_STOPPED = { ...every(ALL), export: /is stopped or unreachable.*--without-newer-writes/ };
+  const ALL_STOPPED = { ...every(ALL), export: /is stopped, unreachable or without.*--without-newer-writes/ };
 
   function check(state: string, source: () => string, outcomes: Outcomes): void {
     it.each(Object.keys(COMMANDS) as (keyof Outcomes)[])(`%s of a server that ${state}`, async (name) => {
@@ -251,9 +252,8 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
   describe("while the ensemble serves", () => {
     check("is healthy", () => at(`${follower}`), { ...every(ALL), ...IN_USE });
     check("was stopped before the writes", () => at("3"), {
-      backup: [],
-      "backup --incremental": /No leader confirm/,
-      export: /has newer writes/,
+      ...every(/has newer writes/),
+      "backup --incremental": /has newer writes|No leader confirm/,
       recover: /has a quorum/,
       // ZooKeeper's election compares the logs.
       rollback: [],
@@ -297,11 +297,11 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       },
     );
 
-    it("the export of a member needs no flag if every other voter answers, here with an empty disk", async () => {
+    it("the export of a member fails beside voters whose disks are empty", async () => {
       onTestFinished(() => stop(...servers.keys()));
       await Promise.all([follower, 3].map((sid) => start(sid, at(`emptied-${sid}`))));
       const work = testDirectory();
-      await expectOutcome(exported(at("crashed-leader"), work), work, ALL);
+      await expectOutcome(exported(at("crashed-leader"), work), work, /without this ensemble's data/);
     });
 
     it("the export of a member does not claim to have everything", async () => {
@@ -355,8 +355,8 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
     check("has older data", () => at("3"), {
       ...every(/has newer writes.*--without-newer-writes/),
       rollback: [],
-      backup: [],
-      "backup --incremental": /No leader confirm/,
+      backup: /has newer writes/,
+      "backup --incremental": /has newer writes|No leader confirm/,
     });
 
     it("the admin command snapshot fails", async () => {
@@ -500,7 +500,7 @@ describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
       await using zk = await connect(`127.0.0.1:${server.address.port}`);
       await zk.create("/since");
     }
-    await expect(COMMANDS.import(dataDir, undefined, testDirectory())).rejects.toThrow("Rookery may have newer writes");
+    await expect(COMMANDS.import(dataDir, undefined, testDirectory())).rejects.toThrow("may have newer writes");
     await giveBackHere(host, "return");
     const copy = await COMMANDS.import(dataDir, undefined, testDirectory());
     expect(await withContents(copy, pathsOf)).toEqual(expect.arrayContaining([...ALL, "/since"]));
@@ -510,7 +510,7 @@ describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
     ])
       await expect(copyOfRookerys()).rejects.toThrow("ZooKeeper may have newer writes");
     // A schedule that goes on must not record that nothing was written since.
-    await backUp(dataDir, join(work, "backups/"));
+    await expect(backUp(dataDir, join(work, "backups/"))).rejects.toThrow("ZooKeeper may have newer writes");
     await expect(backUp(dataDir, join(work, "backups/"), true)).rejects.toThrow("No leader confirm");
   });
 });

@@ -114,7 +114,7 @@ function lossesOfOthers(answers: Answers): readonly Loss[] {
   // mutation: export-hears-all-voters
   if (answers.absentVoters.length === 0) return losses;
   const text =
-    `Server ${answers.absentVoters.join(", ")} is stopped or unreachable, and may have newer writes. Start a majority, and export a running server. ` +
+    `Server ${answers.absentVoters.join(", ")} is stopped, unreachable or without this ensemble's data, and may have had newer writes. Start a majority, and export a running server. ` +
     'Otherwise export the server for which "rookery verify" shows the highest zxid.';
   return [...losses, { text, acceptedBy: "withoutNewerWrites" }];
 }

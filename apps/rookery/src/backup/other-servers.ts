@@ -29,7 +29,7 @@ export interface Answers {
   readonly refusals: readonly { readonly id: number; readonly reason: string }[];
   /** Their hosts do not respond at all, as after the loss of a site. */
   readonly unreachable: readonly number[];
-  /** The voters that are stopped or unreachable. Nobody knows what their disks have. */
+  /** The voters that are stopped, unreachable, or without this ensemble's data. Nobody knows what they had. */
   readonly absentVoters: readonly number[];
   /** Why nobody was asked. */
   readonly failure?: string;
@@ -89,7 +89,8 @@ export async function askOthers(
       return writes === undefined ? [] : [{ id: idOf(member), zxid: zxidText({ ...last, ...writes }) }];
     });
     const mute = [...new Set(silent.filter((one) => listening.has(one)).map(idOf))];
-    const isAbsent = (member: Member) => !reports.some(({ sid }) => sid === member.sid) && !mute.includes(idOf(member));
+    const isAbsent = (member: Member) =>
+      !own.some(({ sid, writes }) => sid === member.sid && writes !== undefined) && !mute.includes(idOf(member));
     return {
       serving: hasQuorum ? serving.map(idOf) : [],
       acknowledging: members.filter(({ sid }) => own.some((one) => one.sid === sid && one.isServing)).map(idOf),

@@ -67,7 +67,7 @@ const COMMANDS: { readonly [name: string]: (directory: string) => Promise<unknow
   verify: (directory) => verify(directory, (line) => said.push(line)),
   export: (directory) => exportData({ directory, logDirectory: undefined, target: join(work, "exported") }),
   backup: async (directory) => {
-    const { bytes, close } = await openSource(directory, undefined);
+    const { bytes, close } = await openSource({ directory }, undefined);
     await consume(bytes);
     await close();
   },

@@ -11,31 +11,37 @@ import { askForBackup, isServed } from "./control.ts";
 import { type Accepted, accept, type Loss } from "./losses.ts";
 import { lostLogText, mayLackWrites, unmountedLogText } from "./lost-log.ts";
 import { Refusal } from "./refusal.ts";
-import { writesOfRookery, writesOfZooKeeper } from "./takeover-sides.ts";
+import { stageIn, writesOfRookery, writesOfZooKeeper } from "./takeover-sides.ts";
 
 export interface Source {
   readonly bytes: Readable;
   /** Whether a running server gives the backup. */
   readonly online: boolean;
   /**
-   * Set if files of a stopped server's log are missing, and the state has all their writes, or if ZooKeeper may have
-   * newer writes.
+   * Set if files of a stopped server's log are missing, and the state has all their writes, or if the data is a
+   * takeover's copy of ZooKeeper.
    */
   readonly note?: string | undefined;
-  /** Set if writes may be lost with such files. */
+  /** Set if writes may be lost with such files, or if another server has newer ones. */
   readonly problem?: string | undefined;
   close(): Promise<void>;
 }
 
+export interface SourceServer {
+  /** The data directory. */
+  readonly directory: string;
+  /** The server's configuration file, with which its peers are asked if it is stopped. */
+  readonly config?: string | undefined;
+}
+
 /** @param after - Where an earlier backup ends. The source then gives only what came since. */
 export async function openSource(
-  directory: string,
+  { directory, config }: SourceServer,
   after: LogPosition | undefined,
   signal?: AbortSignal,
 ): Promise<Source> {
   const bytes = await askForBackup(directory, after, undefined, signal);
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
-  // Such a copy is backed up like a stopped member, which cannot know about later writes either.
   const [outdated] = await writesOfZooKeeper(directory);
   const engine = await readStopped(directory, { mayLackLog: true });
   const objection = await unmountedLogText(directory, engine);
@@ -43,20 +49,32 @@ export async function openSource(
     await engine.close();
     throw new Refusal(`${objection} Nothing was changed.`);
   }
+  const isAlone = await isOnlyVoterIn(engine);
   const now = Date.now();
-  const isCurrent = outdated === undefined && !mayLackWrites(engine) && (await isOnlyVoterIn(engine));
+  const isCurrent = outdated === undefined && !mayLackWrites(engine) && isAlone;
   const chunks =
     after === undefined ? takeFull(engine, now, true, isCurrent) : takeIncremental(engine, after, now, isCurrent);
   const lost = lostLogText(directory, engine);
-  const remarks = mayLackWrites(engine)
-    ? { problem: `${lost} The backup was written without them.` }
-    : { note: outdated?.text ?? lost };
+  // The copy of a takeover that follows ZooKeeper is expected to lag, as a stopped member does.
+  const isFollowing = (await stageIn(directory)) === "following";
+  const newer = isFollowing ? undefined : (outdated?.text ?? (isAlone ? undefined : await newerText(engine, config)));
+  const missing = mayLackWrites(engine) ? lost : newer;
   return {
     bytes: Readable.from(chunks, { objectMode: false }),
     online: false,
-    ...remarks,
+    ...(missing === undefined
+      ? { note: outdated?.text ?? lost }
+      : { problem: `${missing} The backup was written without those writes.` }),
     close: () => engine.close(),
   };
+}
+
+/** Names the running servers that have newer writes than this stopped one, if there are any. */
+async function newerText(engine: StorageEngine, config: string | undefined): Promise<string | undefined> {
+  const { newer } = await (await import("./other-servers.ts")).askOthers(engine, config);
+  // mutation: stopped-backup-asks-others
+  if (newer.length === 0) return undefined;
+  return `Back up server ${newer.map(({ id }) => id).join(" or ")} instead, which has newer writes.`;
 }
 
 /**

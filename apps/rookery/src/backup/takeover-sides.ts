@@ -11,6 +11,7 @@ import type { Loss } from "./losses.ts";
 /** In the other stages the vote is changing sides, and neither side is known to have every write. */
 const ZOOKEEPERS: readonly Stage[] = ["reading", "following", "returned"];
 const ROOKERYS: readonly Stage[] = ["taken"];
+const UNSETTLED = 'Either side may have newer writes. Run "rookery serve" to complete the switch.';
 
 /** What a copy of Rookery's stopped data may lack. */
 export function writesOfZooKeeper(directory: string): Promise<readonly Loss[]> {
@@ -24,13 +25,20 @@ export function writesOfRookery(directory: string): Promise<readonly Loss[]> {
   return lossUnless(ZOOKEEPERS, directory, remedy);
 }
 
-async function lossUnless(current: readonly Stage[], directory: string, remedy: string): Promise<readonly Loss[]> {
+/** The stage of the takeover in a data directory, if there is one. */
+export async function stageIn(directory: string): Promise<Stage | undefined> {
   // The package takes memory, which a backup beside a server is short of.
-  if (!existsSync(join(directory, TAKEOVER_DIRECTORY))) return [];
+  if (!existsSync(join(directory, TAKEOVER_DIRECTORY))) return undefined;
   const { readRecord } = await import("@rookery/takeover/internal");
-  const stage = (await readRecord(directory))?.stage;
+  return (await readRecord(directory))?.stage;
+}
+
+/** @param remedy - For the stages in which the other side has the vote. */
+async function lossUnless(current: readonly Stage[], directory: string, remedy: string): Promise<readonly Loss[]> {
+  const stage = await stageIn(directory);
   // mutation: copy-of-current-side
   if (stage === undefined || current.includes(stage)) return [];
-  const text = `The takeover in ${directory} is in the stage "${stage}". ${remedy}`;
+  const isSettled = ZOOKEEPERS.includes(stage) || ROOKERYS.includes(stage);
+  const text = `The takeover in ${directory} is in the stage "${stage}". ${isSettled ? remedy : UNSETTLED}`;
   return [{ text, acceptedBy: "withoutNewerWrites" }];
 }

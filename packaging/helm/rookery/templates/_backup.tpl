@@ -53,9 +53,9 @@ volumeMounts:
 
 {{/* With --reuse-values, a choice that outlived its restore would apply to the next one. */}}
 {{- define "rookery.checkRestore" -}}
-{{- range list "from" "toTime" "ensemble" }}
+{{- range list "from" "toTime" "ensemble" "clone" }}
 {{- if and (get $.Values.restore .) (not $.Values.restore.enabled) }}
-{{- fail (printf "restore.%s is set without restore.enabled, and would apply to the next restore. Add --set restore.from=,restore.toTime=,restore.ensemble=" .) }}
+{{- fail (printf "restore.%s is set without restore.enabled, and would apply to the next restore. Add --set restore.from=,restore.toTime=,restore.ensemble=,restore.clone=false" .) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -109,7 +109,7 @@ spec:
   args:
     {{- include "rookery.founderArgs" . | nindent 4 }}
     - {{ $restore.from | default $target | required "restore.enabled needs restore.from, backup.bucket or backup.claimName" | quote }}
-    {{- if and $restore.from (ne (trimSuffix "/" $restore.from) (trimSuffix "/" $target)) }}
+    {{- if $restore.clone }}
     - --clone
     {{- end }}
     {{- with $restore.toTime }}

@@ -101,7 +101,7 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(await rendered(`backup: { bucket: s3://b/zk/, keep: ${keep} }`)).toContain(`- --keep=${keep}\n`);
   });
 
-  it.each(["from: /backups/other/", 'toTime: "2026-01-31T12:00:00Z"', "ensemble: abcdef0123456789"])(
+  it.each(["from: /backups/other/", 'toTime: "2026-01-31T12:00:00Z"', "ensemble: abcdef0123456789", "clone: true"])(
     "refuses a choice that has outlived its restore: %s",
     async (choice) => {
       const values = (enabled: boolean) => `{ backup: { claimName: b }, restore: { enabled: ${enabled}, ${choice} } }`;
@@ -112,10 +112,12 @@ describe("the chart", { timeout: 700_000 }, () => {
 
   it.each([
     { from: '""', isClone: false },
-    { from: "s3://b/zk", isClone: false },
+    { from: "s3://b/replica/", isClone: false },
     { from: "s3://b/production/", isClone: true },
   ])("restores from $from as a clone: $isClone", async ({ from, isClone }) => {
-    const text = await rendered(`{ backup: { bucket: s3://b/zk/ }, restore: { enabled: true, from: ${from} } }`);
+    const text = await rendered(
+      `{ backup: { bucket: s3://b/zk/ }, restore: { enabled: true, from: ${from}, clone: ${isClone} } }`,
+    );
     expect(text.includes("- --clone\n")).toBe(isClone);
   });
 
