@@ -88,7 +88,7 @@ export class Authentication {
   private admit(port: AdminPort, { header = "", address, subject }: Caller): Rejection | undefined {
     const { demand } = port.console.admit({ address, subject });
     if (demand === undefined) return undefined;
-    const [, credentials] = header.length > HEADER_MAX ? [] : (/^digest (\S+)$/.exec(header) ?? []);
+    const [, credentials] = header.length > HEADER_MAX ? [] : (/^digest (.+)$/.exec(header) ?? []);
     if (credentials === undefined)
       return [`${demand}. A password goes into the header Authorization: digest USER:PASSWORD`, 403];
     const verdict = this.attempt(() =>

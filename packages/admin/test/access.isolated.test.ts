@@ -49,8 +49,8 @@ type Caller = keyof typeof CALLERS;
 
 type Scope = "maintenance" | "control" | "data";
 /**
- * `open` routes need no credentials. `paths` routes need only what the client ports demand, and `acl` routes also follow
- * a znode's ACL. The others are for operators.
+ * `open` routes need no credentials. `paths` routes need only what the client ports demand, and `acl` routes also
+ * follow a znode's ACL. The others are for operators.
  */
 type Kind = "open" | "paths" | "acl" | Scope;
 type Route = readonly [kind: Kind, request?: { readonly query?: string; readonly body?: object }];
@@ -378,6 +378,13 @@ describe("the admin port admits nobody to the tree whom the client ports would r
         wrong.push(route);
     }
     expect(wrong).toEqual([]);
+  });
+
+  it("takes a SASL password with a space", async () => {
+    const users = new Map([...SASL.sasl.users, ["bob", "two words"]]);
+    const { server } = await start({ server: { ...SASL, sasl: { users } } });
+    const { send } = await visit(server, { authorization: "digest bob:two words" });
+    expect((await send("GET /commands/dump")).status).toBe(200);
   });
 
   it("counts wrong SASL passwords among the guesses", async () => {

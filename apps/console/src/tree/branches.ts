@@ -78,8 +78,8 @@ export class Branches {
   }
 
   /**
-   * Merges a reloaded part of a branch. The rows in its range are replaced, and the others stay. Returns the paths whose
-   * data has changed.
+   * Merges a reloaded part of a branch. The rows in its range are replaced, and the others stay. Returns the paths
+   * whose data has changed.
    */
   refresh(start: Start, page: ChildrenAnswer): readonly string[] {
     const { path, children, next } = page;

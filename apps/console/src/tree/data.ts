@@ -23,7 +23,7 @@ export function fromBytes(data: Uint8Array): Bytes {
 }
 
 /** The data as a text field takes it. Undefined if it is no text. */
-export function textIn(data: Bytes): string | undefined {
+function textIn(data: Bytes): string | undefined {
   return data.form === "text" ? data.value : storedText(bytesIn(data))?.text;
 }
 

@@ -72,7 +72,7 @@ export function useTree(): TreeView {
     [ask, branches],
   );
 
-  /** Reloads the rows of a branch that are in view. A page of large znodes is shorter than asked, so more may follow. */
+  /** Reloads the rows of a branch that are in view. Large znodes may take several pages. */
   const refresh = async (path: string, found: Set<string>): Promise<Error | undefined> => {
     while (busy.has(path)) await busy.get(path);
     if (branches.get(path) === undefined) return await load(path);

@@ -1,7 +1,7 @@
 /**
  * The console: its page at `/`, and the page's API below `/console/api/`. Requests arrive here only after the
- * cross-origin guard. Only a visitor whom the client ports would admit reaches the tree. Every change needs a login, and
- * a header that no form can send.
+ * cross-origin guard. Only a visitor whom the client ports would admit reaches the tree. Every change needs a login,
+ * and a header that no form can send.
  */
 import type { Hono } from "hono";
 import type { Authentication } from "../authentication.ts";
