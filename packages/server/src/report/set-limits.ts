@@ -20,9 +20,7 @@ export async function setLimits(member: Member, target: unknown, changes: unknow
   const timer = member.base.runtime.after(TIMEOUT_MS, () => session.destroy());
   try {
     await session.open();
-    const limits = await write(session, member.liveLimits.limits, target, changes);
-    member.base.turn.run(() => member.pollLimits());
-    return limits;
+    return await write(session, member.liveLimits.limits, target, changes);
   } catch (error) {
     if (error instanceof RequestTooLargeError) throw new Error("the limits would be longer than jute.maxbuffer");
     throw error instanceof SessionLostError ? new Error(LOST) : error;
