@@ -40,6 +40,12 @@ export interface CallOptions {
    * an `error`.
    */
   readonly expectedCodes?: readonly CoordinationErrorCode[] | undefined;
+  /**
+   * A call that may need several requests, such as `createOrSet`, holds back later calls until it has ended. With
+   * `false`, this call neither holds back others nor waits for such a call. Use that for independent calls in bulk.
+   * Default true.
+   */
+  readonly ordered?: boolean | undefined;
 }
 
 /** How often a client repeats a request by itself, and how long it pauses. */
@@ -128,29 +134,15 @@ export interface VersionOptions extends CallOptions {
 
 export interface SetOptions extends VersionOptions, GzipOptions {
   /**
-   * Repeats the set after a broken connection, as Curator's `idempotent()` does. With a `version`, the call succeeds
-   * also if the znode has the next version and the same data, whoever wrote it. So do not build a counter on it. It
-   * fails with `SESSION_EXPIRED` if the session ends. Default false.
+   * Repeats the set after a broken connection, as Curator's `idempotent()` does. It is applied at most once: without a
+   * `version`, the znode is read first. The call succeeds also if the znode has the next version and the
+   * same data, whoever wrote it, so do not build a counter on it. If the znode has changed otherwise after a lost
+   * reply, it fails with `BAD_VERSION` and the outcome `unknown`. It fails with `SESSION_EXPIRED` if the session ends. Default false.
    */
   readonly idempotent?: boolean | undefined;
 }
 
-export interface DeleteOptions extends VersionOptions {
-  /**
-   * Repeats the delete until the znode is gone or the client is closed, as Curator's `guaranteed()` does. `signal` and
-   * `timeoutMs` end only the caller's wait. A missing znode counts as deleted, and one that was created after the call
-   * is spared. Default false.
-   *
-   * - It keeps its place in the order of calls. After an outage it first reads the znode, and later calls wait for
-   *   those three round trips. It loses its place if the session expires, the server is overloaded or read-only, or the
-   *   connection breaks four times.
-   * - It recognises the znode by its zxid. Another client's znode that is newer than this client's last reply is dated
-   *   by the clocks, so keep those in sync. The check is not atomic with the delete.
-   * - After an outage, it fails with `NO_AUTH` for a znode that it may not read, unless the parent's children are
-   *   unchanged.
-   */
-  readonly guaranteed?: boolean | undefined;
-}
+export type DeleteOptions = VersionOptions;
 
 export interface GetOptions extends WatchableOptions, GzipOptions {}
 

@@ -89,126 +89,13 @@ it("an idempotent set fails if another client has written other data", async () 
   await expect(set).rejects.toMatchObject({ code: "BAD_VERSION", outcome: "not-applied" });
 });
 
-it("a guaranteed delete spares a znode that was created again after its first attempt", async () => {
-  await using other = await connect(server.connectString);
-  await zk.create("/again");
-  const lost = server.loseNextReply({ opcode: OpCode.delete });
-  server.refuseConnections(true);
-  const deleted = other.delete("/again", { guaranteed: true });
-  await lost;
-  await zk.create("/again", "new");
-  server.refuseConnections(false);
-  await deleted;
-  expect(`${(await zk.get("/again")).data}`).toBe("new");
-});
-
-describe("a guaranteed delete that is called during an outage", () => {
-  /** A client behind a gate of its own, whose connection `cut` breaks until `gate.heal()`. */
-  async function behindGate() {
-    const gate = await startTestGate({ server: server.port });
-    const client = await connect(gate.connectString);
-    onTestFinished(() => client.close().then(() => gate.stop()));
-    const cut = async () => {
-      gate.refuseConnections(true);
-      await Promise.all([untilState(client, "suspended"), gate.dropConnections()]);
-    };
-    return { gate, client, cut };
-  }
-
-  it("a guaranteed delete during an outage spares a recreated znode although the local clock is a day ahead", async () => {
-    const { gate, client, cut } = await behindGate();
-    await client.create("/skewed");
-    await cut();
-    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 86_400_000);
-    const deleted = client.delete("/skewed", { guaranteed: true });
-    clock.mockRestore();
-    await zk.transaction().delete("/skewed").create("/skewed", "successor").commit();
-    gate.heal();
-    await deleted;
-    expect(`${(await zk.get("/skewed")).data}`).toBe("successor");
+it("the option guaranteed is refused with its replacement, and deletes nothing", async () => {
+  await zk.create("/kept");
+  await expect(zk.delete("/kept", { guaranteed: true } as object)).rejects.toMatchObject({
+    code: "BAD_ARGUMENTS",
+    message: expect.stringContaining("retry"),
   });
-
-  it.each(["ephemeral", "persistent"] as const)(
-    "a guaranteed delete during an outage deletes the %s znode of a create whose reply was lost, although the local clock is behind",
-    async (mode) => {
-      const { gate, client } = await behindGate();
-      const path = `/lost-${mode}`;
-      void gate.loseNextReply();
-      await expect(client.create(path, "ours", { mode })).rejects.toMatchObject({ outcome: "unknown" });
-      const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() - 1000);
-      const deleted = client.delete(path, { guaranteed: true });
-      clock.mockRestore();
-      await deleted;
-      expect(await zk.exists(path)).toBeUndefined();
-    },
-  );
-
-  it("a guaranteed delete during an outage spares another client's znode, although a create of this client was waiting", async () => {
-    const { gate, client, cut } = await behindGate();
-    await cut();
-    const calls = Promise.allSettled([client.create("/waited"), client.delete("/waited", { guaranteed: true })]);
-    await zk.create("/waited");
-    gate.heal();
-    expect(await calls).toMatchObject([{ reason: { code: "NODE_EXISTS" } }, { status: "fulfilled" }]);
-    expect(await zk.exists("/waited")).toBeDefined();
-  });
-
-  it.each([
-    { mode: "ephemeral", data: "ours" },
-    { mode: "persistent", data: "next" },
-  ] as const)(
-    "a guaranteed delete during an outage spares the successor of a pipelined create's znode: %j",
-    async ({ mode, data }) => {
-      const { gate, client, cut } = await behindGate();
-      const path = `/pipelined-${mode}`;
-      await zk.create(`${path}-sent`);
-      gate.pause("replies");
-      const calls = Promise.allSettled([
-        client.create(path, "ours", { mode }),
-        client.delete(path, { guaranteed: true }),
-        client.delete(`${path}-sent`),
-      ]);
-      await expect.poll(() => zk.exists(`${path}-sent`), { timeout: 20_000 }).toBeUndefined();
-      await zk.create(path, data, { mode });
-      await cut();
-      gate.heal();
-      expect((await calls)[1]).toMatchObject({ status: "fulfilled" });
-      expect(await zk.exists(path)).toBeDefined();
-    },
-  );
-
-  it("a guaranteed delete during an outage deletes a znode that it may not read only if that cannot be a successor", async () => {
-    const { gate, client, cut } = await behindGate();
-    const acl = [{ perms: Permission.WRITE, scheme: "world", id: "anyone" }];
-    for (const parent of ["/unread-same", "/unread-next"]) {
-      await client.create(parent);
-      await client.create(`${parent}/a`, "", { acl });
-    }
-    await cut();
-    const calls = Promise.allSettled([
-      client.delete("/unread-same/a", { guaranteed: true }),
-      client.delete("/unread-next/a", { guaranteed: true }),
-    ]);
-    await zk.transaction().delete("/unread-next/a").create("/unread-next/a", "", { acl }).commit();
-    gate.heal();
-    expect(await calls).toMatchObject([{ status: "fulfilled" }, { reason: { code: "NO_AUTH" } }]);
-    expect((await zk.getChildren("/unread-same")).children).toEqual([]);
-    expect((await zk.getChildren("/unread-next")).children).toEqual(["a"]);
-  });
-
-  it("a guaranteed delete during an outage keeps its place among the calls that wait", async () => {
-    const { gate, client, cut } = await behindGate();
-    await client.ensurePath("/ordered/child");
-    await cut();
-    const calls = Promise.all([
-      client.delete("/ordered/child", { guaranteed: true }),
-      client.delete("/ordered", { guaranteed: true }),
-      client.create("/ordered", "new"),
-      client.get("/ordered"),
-    ]);
-    gate.heal();
-    expect(`${(await calls)[3].data}`).toBe("new");
-  });
+  expect(await zk.exists("/kept")).toBeDefined();
 });
 
 it("a call sends the bytes and the ACL that it was given, even if the caller changes them afterwards", async () => {

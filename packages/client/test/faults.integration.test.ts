@@ -97,48 +97,17 @@ describe("the caller is told the truth by", () => {
     },
   });
 
-  const guaranteedDelete: Case<void> = {
-    // The client has not seen the znode, so only its ctime shows that it is older than the call.
-    async prepare({ observer }) {
-      await observer.ensurePath("/a/b/c");
-      const { stat } = await observer.get("/a/b/c");
-      while (Date.now() <= stat.ctimeMs) await observer.sync();
+  survives("an idempotent set without a version", {
+    act: ({ client, limits }) => client.set("/a", "1", { idempotent: true, ...limits }),
+    pairs: Math.max(PAIRS, 20),
+    rival: ({ client }) => client.set("/a", "2"),
+    async checkRival({ tree }, { told }, rival) {
+      expect((await rival).status).toBe("fulfilled");
+      if (told.status === "rejected") expect(told.reason).toMatchObject({ code: "BAD_VERSION", outcome: "unknown" });
+      expect(told.status === "rejected" ? [1, 2] : [2]).toContain((await tree()).get("/a")?.version);
     },
-    act: ({ client, limits }) => client.delete("/a/b/c", { guaranteed: true, ...limits }),
-    async check({ tree }, { told, atEnd }) {
-      if (told.status === "fulfilled") expect(atEnd.has("/a/b/c")).toBe(false);
-      else expect(["ABORTED", "TIMEOUT"]).toContain(told.reason.code);
-      await expect.poll(async () => (await tree()).has("/a/b/c")).toBe(false);
-    },
-    async rival({ client }) {
-      await client.delete("/a/b/c").catch(() => {});
-      await client.create("/a/b/c", "successor");
-    },
-    async checkRival({ tree, injected }, { told }, rival) {
-      expect([told.status, (await rival).status]).toEqual(["fulfilled", "fulfilled"]);
-      // A request that is already sent cannot be cancelled.
-      if (injected[0] !== "rival") expect((await tree()).get("/a/b/c")?.data).toBe("successor");
-    },
-  };
-  survives("a guaranteed delete", guaranteedDelete);
-  survives("a guaranteed delete that loses its place", { ...guaranteedDelete, replay: "lost-reply@1 client-expiry@3" });
-
-  survives("a guaranteed delete between two creates", {
-    faults: ["disconnect", "lost-reply"],
-    act: ({ client }) =>
-      Promise.allSettled([
-        client.create("/a/new", "first"),
-        client.delete("/a/new", { guaranteed: true }),
-        client.create("/a/new", "second"),
-      ]),
-    check: onSuccess((tree, [, deleted, second]: PromiseSettledResult<unknown>[]) => {
-      expect(deleted?.status).toBe("fulfilled");
-      if (second?.status === "rejected") expect(second.reason.code).toBe("CONNECTION_LOSS");
-      expect(second?.status === "fulfilled" ? ["second"] : ["second", undefined]).toContain(tree.get("/a/new")?.data);
-    }),
-    rival: ({ client }) => client.create("/a/other"),
-    checkRival: async ({ tree }, _, rival) =>
-      expect([(await rival).status, (await tree()).has("/a/other")]).toEqual(["fulfilled", true]),
+    check: (_, { told, atEnd }) =>
+      expect(told.status === "rejected" ? [0, 1] : [1]).toContain(atEnd.get("/a")?.version),
   });
 
   survives("a client with a retry policy", {

@@ -405,11 +405,11 @@ describe("an ensemble", () => {
     const watch = await client.watch("/mine");
     const mine = ensemble.servers.find(({ connectString }) => client.server?.startsWith(connectString));
     await mine?.kill();
-    await retry(() => client.set("/mine", "1"), { retries: 20 });
+    await retry(() => client.set("/mine", "1"), { retries: 20, when: isTransient });
     await mine?.start();
     const leader = await ensemble.leader();
     await leader.kill();
-    await retry(() => client.set("/mine", "2"), { retries: 20 });
+    await retry(() => client.set("/mine", "2"), { retries: 20, when: isTransient });
     expect(client.sessionId).toBe(sessionId);
     const seen = await retry(() => other.sync("/mine").then(() => other.get("/mine")), { retries: 20 });
     expect(seen.data.toString()).toBe("2");

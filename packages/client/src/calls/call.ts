@@ -1,15 +1,19 @@
 /** One request to a server, and the promise that its answer settles. */
 import type { Codec, JuteReader } from "@rookery/protocol/client";
 import { CoordinationError } from "../errors.ts";
+import type { CallOptions } from "../types.ts";
 
-/**
- * Keeps a call's position in the call order when it needs several requests to recover from a broken connection. If a
- * request that has a turn is lost, or would be sent on a connection other than `connection`, it fails with
- * `CONNECTION_LOSS` and the turn begins. Until `endTurn`, the turn's requests are sent first and all other calls wait.
- */
+/** What the requests of one call share, so that the call keeps its place in the order: see `call-queue.ts`. */
 export interface Turn {
-  /** The connection that carried calls when the call was made. */
-  readonly connection: object | undefined;
+  hasEnded: boolean;
+}
+
+/** A symbol, so that no field of a program's options is taken for it. */
+export const TURN = Symbol("turn");
+
+/** The options of one request of a call that has several. */
+export interface StepOptions extends CallOptions {
+  readonly [TURN]?: Turn | undefined;
 }
 
 /** What became of a request after its caller gave up. `refused`: it was not applied. `lost`: that is unknown. */
@@ -36,7 +40,6 @@ export interface Request<T> {
   readonly onLateReply?: ((err: number) => void) | undefined;
   /** Called before the promise is rejected, if the caller gives up after the request was sent. */
   readonly onAbandoned?: ((late: Promise<LateReply<unknown>>) => void) | undefined;
-  readonly turn?: Turn | undefined;
 }
 
 export class Call {
@@ -45,8 +48,10 @@ export class Call {
   readonly reject: (error: CoordinationError) => void;
   /** 0 until the request is sent. */
   xid = 0;
-  /** Called with the reply's error code (0 for none), even if the caller has given up. */
-  onAnswer: ((err: number) => void) | undefined;
+  /** Counts up with each call of the session. */
+  position = 0;
+  turn: Turn | undefined;
+  isOrdered = true;
   /** Resolves the promise that `onAbandoned` was given. */
   resolveLate: ((reply: LateReply<unknown>) => void) | undefined;
   /** True once the promise is settled. A reply that comes later is dropped. */

@@ -32,13 +32,16 @@ export async function* childPages(
   path: string,
   absolute: string,
   hooks: Hooks | undefined,
-  { after = "", pageSize = PAGE_SIZE, signal, timeoutMs, expectedCodes }: ListOptions = {},
+  { after = "", pageSize = PAGE_SIZE, signal, timeoutMs, expectedCodes, ordered }: ListOptions = {},
 ): AsyncGenerator<ChildrenResult, void, undefined> {
   for (let last = after, watch = hooks; ; watch = undefined) {
     const record = { path: absolute, watch: watch !== undefined };
     const request = requestOf(OpCode.getChildren2, path, record, readReply, watch);
     const codec = withPage({ after: last, limit: pageSize });
-    const { children, stat, hasMore } = await send({ ...request, codec }, { signal, timeoutMs, expectedCodes });
+    const { children, stat, hasMore } = await send(
+      { ...request, codec },
+      { signal, timeoutMs, expectedCodes, ordered },
+    );
     if (hasMore === undefined) {
       const rest = sortedAfter(children, last);
       for (let at = 0; at === 0 || at < rest.length; at += pageSize)

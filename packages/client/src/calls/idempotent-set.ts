@@ -1,4 +1,7 @@
-/** A set that is safe to repeat: Curator's `idempotent()`. */
+/**
+ * A set that is safe to repeat: Curator's `idempotent()`. Every attempt names the same version, so at most one of them
+ * is applied.
+ */
 import { isCoordinationError } from "../errors.ts";
 import type { CallOptions, GetResult, Stat, VersionOptions } from "../types.ts";
 import { repeat } from "./repeat.ts";
@@ -12,23 +15,34 @@ export interface Writer {
 
 const UNTIL_DONE = { retries: Number.POSITIVE_INFINITY, pauseMsMax: 1000 };
 
-/** A versioned set also succeeds if the znode already has the next version and this data. */
+/**
+ * The set also succeeds if the znode has the next version and this data.
+ *
+ * @param wanted - With −1, the version is read first.
+ */
 export function setIdempotent(
   client: Writer,
   path: string,
   data: Uint8Array | null,
-  version: number,
+  wanted: number,
   limits: CallOptions,
 ): Promise<Stat> {
+  /** The version of the attempt whose reply was lost. */
+  let lost: number | undefined;
   const act = async () => {
-    try {
-      return await client.set(path, data, { version, ...limits });
-    } catch (error) {
-      if (!isCoordinationError(error, "BAD_VERSION")) throw error;
-      const found = await client.get(path, limits);
-      const isSame = data === null ? found.isNull === true : found.isNull !== true && found.data.equals(data);
-      if (isNext(found.stat.version, version) && isSame) return found.stat;
-      throw error;
+    for (;;) {
+      const version = lost ?? (wanted === -1 ? (await client.get(path, limits)).stat.version : wanted);
+      try {
+        return await client.set(path, data, { version, ...limits });
+      } catch (error) {
+        if (isCoordinationError(error) && error.outcome === "unknown") lost = version;
+        if (!isCoordinationError(error, "BAD_VERSION")) throw error;
+        if (lost === undefined && wanted === -1) continue;
+        const found = await client.get(path, limits);
+        const isSame = data === null ? found.isNull === true : found.isNull !== true && found.data.equals(data);
+        if (isNext(found.stat.version, version) && isSame) return found.stat;
+        throw error;
+      }
     }
   };
   const sessionId = () => client.sessionId;

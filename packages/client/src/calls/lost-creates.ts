@@ -26,8 +26,8 @@ interface Searches {
 
 /** The length of `_c_<uuid>-`. */
 const ID_LENGTH = 40;
-/** A search belongs to no single caller, so the client's `callTimeoutMs` does not apply. */
-const UNLIMITED: CallOptions = { timeoutMs: INT32_MAX, expectedCodes: ["NO_NODE"] };
+/** A search belongs to no single caller, so the client's `callTimeoutMs` does not apply, nor the order. */
+const UNLIMITED: CallOptions = { timeoutMs: INT32_MAX, expectedCodes: ["NO_NODE"], ordered: false };
 
 /** The searches of each session, by the absolute path of the parent. */
 const searches = new WeakMap<Session, Map<string, Searches>>();

@@ -2,8 +2,11 @@
  * Retries the request of one call, within the call's limits and only within its session: the caller may have held a
  * lock that the next session does not have.
  */
+import { OpCode } from "@rookery/protocol/client";
 import { afterEarlierWrite, CoordinationError, isCoordinationError } from "../errors.ts";
 import type { CallOptions, RetryPolicy } from "../types.ts";
+import type { Request } from "./call.ts";
+import type { Calls } from "./calls.ts";
 import { pause } from "./retry.ts";
 
 export interface Repetition extends RetryPolicy {
@@ -14,6 +17,8 @@ export interface Repetition extends RetryPolicy {
   /** From `sharedLimits`: `timeoutMs` is the time that is left. */
   readonly limits: CallOptions;
   sessionId(): bigint;
+  /** Whether a repetition after this failure would take effect after a later call. It is not sent then. */
+  isOvertaken?(failure: CoordinationError): boolean;
 }
 
 export async function repeat<T>(act: () => Promise<T>, repetition: Repetition): Promise<T> {
@@ -40,5 +45,41 @@ export async function repeat<T>(act: () => Promise<T>, repetition: Repetition): 
       throw fail(new CoordinationError("TIMEOUT", `${failure.message}, and no time is left to repeat it`, about));
     if (session !== 0n && repetition.sessionId() !== session)
       throw fail(new CoordinationError("SESSION_EXPIRED", `${failure.message}, and the session has expired`, about));
+    if (repetition.isOvertaken?.(failure) === true) throw fail(failure);
   }
+}
+
+/** The part of a session that {@link callByPolicy} uses. */
+export interface Caller {
+  readonly id: bigint;
+  readonly calls: Calls;
+  callOnce<T>(request: Request<T>, options: CallOptions | undefined): Promise<T>;
+}
+
+/**
+ * Sends a request by the client's retry policy. A write is repeated only while no later call has been made. So is a
+ * refused `sync`, which the reads behind it relied on. The write barrier of `calls.ts` replaces one that was lost.
+ */
+export function callByPolicy<T>(
+  session: Caller,
+  request: Request<T>,
+  options: CallOptions | undefined,
+  policy: RetryPolicy,
+): Promise<T> {
+  const { calls } = session;
+  const { op, operation, path, isWrite } = request;
+  const limits = calls.sharedLimits(options);
+  let made = 0;
+  const act = () => {
+    const answer = session.callOnce(request, limits);
+    made = calls.made;
+    return answer;
+  };
+  const isOvertaken = ({ code }: CoordinationError) =>
+    (isWrite || (op === OpCode.sync && code === "THROTTLED")) &&
+    limits.ordered !== false &&
+    calls.made !== made &&
+    !calls.isInTurn(limits);
+  const sessionId = () => session.id;
+  return repeat(act, { ...policy, operation, path, isIdempotent: false, limits, sessionId, isOvertaken });
 }

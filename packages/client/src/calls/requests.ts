@@ -4,8 +4,8 @@ import { OpCode, requestCodecs } from "@rookery/protocol/client";
 import { kindOf, type RequestOf, type RequestOpCode } from "@rookery/protocol/internal";
 import type { Request } from "./call.ts";
 
-/** Optional callbacks and ordering of a request. */
-export type Hooks = Pick<Request<unknown>, "onReply" | "onLateReply" | "onAbandoned" | "turn">;
+/** Optional callbacks of a request. */
+export type Hooks = Pick<Request<unknown>, "onReply" | "onLateReply" | "onAbandoned">;
 
 /** Errors and diagnostics have one name for all forms of an operation. */
 const NAMES: Partial<Record<keyof typeof OpCode, string>> = {
@@ -51,6 +51,5 @@ export function requestOf<O extends RequestOpCode, T>(
     onReply: hooks?.onReply,
     onLateReply: hooks?.onLateReply,
     onAbandoned: hooks?.onAbandoned,
-    turn: hooks?.turn,
   };
 }

@@ -63,7 +63,7 @@ describe("retry", () => {
     expect(isTransient(undefined)).toBe(false);
   });
 
-  it("retry does not by default repeat a non-idempotent write that may have been applied", async () => {
+  it("retry does not by default repeat a write that may have been applied", async () => {
     const act = (operation: string) => {
       let tries = 0;
       const failing = () => {
@@ -72,10 +72,10 @@ describe("retry", () => {
       };
       return { failing, tries: () => tries };
     };
-    for (const [operation, tries] of Object.entries({ create: 1, multi: 1, setData: 3, delete: 3 })) {
+    for (const operation of ["create", "multi", "setData", "setACL", "delete", "reconfig"]) {
       const once = act(operation);
       await expect(retry(once.failing, { retries: 2, pauseMs: 1 })).rejects.toThrow("lost");
-      expect(once.tries(), operation).toBe(tries);
+      expect(once.tries(), operation).toBe(1);
     }
     const told = act("create");
     await expect(retry(told.failing, { retries: 2, pauseMs: 1, when: isTransient })).rejects.toThrow("lost");

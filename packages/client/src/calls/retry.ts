@@ -15,9 +15,9 @@ export interface RetryOptions {
   readonly pauseMsMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   /**
-   * Decides which errors are worth another try. By default those are the errors that {@link isTransient} names. A
-   * `create`, a transaction or a `reconfigure` that may have been applied (`outcome` is `unknown`) is an exception,
-   * since the second one might be applied, too. Give `isTransient` if `act` finds out what the try before it did.
+   * Decides which errors are worth another try. By default those are the errors that {@link isTransient} names, except
+   * for a write that may have been applied (`outcome` is `unknown`). Give `isTransient` only if `act` finds out what the
+   * try before it did.
    */
   readonly when?: ((error: unknown) => boolean) | undefined;
 }
@@ -51,20 +51,13 @@ export function isTransient(error: unknown): boolean {
   return isCoordinationError(error, ...TRANSIENT);
 }
 
-/** Operations that are not idempotent. */
-const NOT_IDEMPOTENT: readonly (string | undefined)[] = ["create", "multi", "reconfig"];
-
 function isSafeToRepeat(error: unknown): boolean {
-  return (
-    isTransient(error) &&
-    !(isCoordinationError(error) && error.outcome === "unknown" && NOT_IDEMPOTENT.includes(error.operation))
-  );
+  return isCoordinationError(error, ...TRANSIENT) && error.outcome !== "unknown";
 }
 
 /**
- * Runs `act` until it succeeds or fails permanently. `act` must be safe to run again after a run that may have been
- * applied. That is true of a read, and of a set or delete with a version if you can tell why it failed. A create whose
- * reply was lost is not repeated, see `when`.
+ * Runs `act` until it succeeds or fails permanently. A write whose outcome is unknown is not repeated: its error is
+ * thrown. Each try runs all of `act`, so let its write be its last step.
  *
  * @throws What `act` threw last; `signal`'s reason if it is aborted before a try; CoordinationError `BAD_ARGUMENTS`.
  */

@@ -5,7 +5,6 @@ import type {
   CloseOptions,
   CreateOptions,
   CreateOrSetOptions,
-  DeleteOptions,
   EnsureOptions,
   GetOptions,
   ProtectOptions,
@@ -26,6 +25,7 @@ const LIMITS: OptionRules<CallOptions> = {
   signal: rules.signal,
   timeoutMs: rules.timeoutMs,
   expectedCodes: rules.array,
+  ordered: rules.boolean,
 };
 
 /**
@@ -52,9 +52,11 @@ export const VERSION_RULES: OptionRules<VersionOptions> = {
 export const GZIP_RULES = { gzip: rules.boolean };
 export const GET_RULES: OptionRules<GetOptions> = { ...READ_RULES, ...GZIP_RULES };
 export const SET_RULES: OptionRules<SetOptions> = { ...VERSION_RULES, ...GZIP_RULES, idempotent: rules.boolean };
-export const DELETE_RULES: OptionRules<DeleteOptions> & Table = {
+export const DELETE_RULES: OptionRules<VersionOptions> & Table = {
   ...VERSION_RULES,
-  guaranteed: rules.boolean,
+  guaranteed: unsupported(
+    "After a lost reply it cannot tell its znode from a successor. If only you create this path, wrap the delete in retry, with isTransient as when, and accept NO_NODE.",
+  ),
   recursive: unsupported("Use deleteRecursive."),
 };
 
@@ -111,7 +113,7 @@ export const SUBTREE_RULES = { ...CALL_RULES, depthMax: unsupported("It lists th
 export const DELETE_RECURSIVE_RULES = {
   ...LIMITS,
   version: unsupported("It deletes znodes of any version."),
-  guaranteed: unsupported("It ends when the connection breaks: wrap it in retry."),
+  guaranteed: unsupported("It ends when the connection breaks: wrap it in retry, with isTransient as when."),
 };
 
 export const WATCH_RULES: OptionRules<WatchOptions> = {

@@ -40,6 +40,8 @@ export function protectedCreate(
   const { parents = true, leftovers = new Leftovers(), ...rest } = options;
   return client.create(`${parent === "/" ? "" : parent}/${name}`, data, {
     ...rest,
+    // A ticket is followed by a read in the same round trip. `create-sequencer.ts` keeps the order of tickets.
+    ordered: false,
     parents: parents ? "container" : false,
     protect: { onGivenUp: (remove) => leftovers.remove(() => cleanUp(client, remove)) },
   });
