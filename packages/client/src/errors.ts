@@ -131,6 +131,11 @@ const OUTCOME_UNKNOWN_CODES: ReadonlySet<CoordinationErrorCode> = new Set([
   "UNKNOWN",
 ]);
 
+/** The reply does not say why a write is denied, and this cause is the one that a user would not suspect. */
+const DATA_AT_CONTAINER =
+  "If a recipe, such as a Mutex, Locks or a LeaderLatch, has created it as its path or a parent, it is a container " +
+  "that takes no data: create the znode before the lock, or give the recipe a path of its own";
+
 /** The error for a number in a reply. */
 export function serverError(
   err: number,
@@ -146,7 +151,9 @@ export function serverError(
       ? `error ${err}`
       : code === "NO_NODE" && operation === "create" && path !== undefined
         ? missingParent(path)
-        : `${TEXTS[code] ?? name}`;
+        : code === "NO_AUTH" && operation === "setData"
+          ? `${TEXTS.NO_AUTH}. ${DATA_AT_CONTAINER}`
+          : `${TEXTS[code] ?? name}`;
   const outcome = isWrite && OUTCOME_UNKNOWN_CODES.has(code) ? "unknown" : "not-applied";
   return new CoordinationError(code, `${about}: ${text}`, { operation, path, outcome });
 }

@@ -97,7 +97,8 @@ export interface CreateOptions extends CallOptions, GzipOptions {
   /** Default: the client's `acl`. */
   readonly acl?: readonly Acl[] | undefined;
   /**
-   * Creates missing znodes above this one, as persistent znodes or as containers. A missing chroot is always
+   * Creates missing znodes above this one, as persistent znodes or as containers that refuse data (see
+   * {@link EnsureOptions.container}). A missing chroot is always
    * persistent. Default false.
    */
   readonly parents?: boolean | "container" | undefined;
@@ -188,8 +189,8 @@ export interface ReconfigureOptions extends CallOptions {
 
 export interface EnsureOptions extends CallOptions {
   /**
-   * Creates containers instead of persistent znodes. The server deletes a container when it becomes empty. Default
-   * false.
+   * Creates containers instead of persistent znodes. The server deletes a container when it becomes empty, so these
+   * lack the WRITE permission, and refuse data with `NO_AUTH`. Default false.
    */
   readonly container?: boolean | undefined;
   readonly acl?: readonly Acl[] | undefined;
