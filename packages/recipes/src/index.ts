@@ -174,6 +174,7 @@ export {
   type Handler,
   IdQueue,
   type ItemContext,
+  ItemInDoubtError,
   type JobEvent,
   type JobOptions,
   JobQueue,

@@ -216,7 +216,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
           });
         }),
       );
-      const next = (await open(reader).bounds({ sync: true })).next;
+      const next = (await open(reader).bounds()).next;
       await expect.poll(() => followed.length).toBe(next);
       stop.abort();
       await following;

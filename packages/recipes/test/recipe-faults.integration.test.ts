@@ -444,7 +444,7 @@ describe("values", () => {
       other: Promise<PromiseSettledResult<unknown>>,
     ) => {
       const positions = [told, await other].map((each) => (each as PromiseFulfilledResult<number>).value);
-      const entries = await new recipes.Log(observer, "/l", text).read(0, { sync: true });
+      const entries = await new recipes.Log(observer, "/l", text).read(0);
       expect(positions.map((position) => entries[position]?.value)).toEqual([value, "rival"]);
       expect(entries).toHaveLength(Math.max(...positions) + 1);
     };
@@ -455,7 +455,7 @@ describe("values", () => {
     rival: ({ client }) => new recipes.Log(client, "/l", text).append("rival"),
     checkRival: hasBothEntries("second"),
     async check({ observer }, { told }) {
-      const values = (await new recipes.Log(observer, "/l", text).read(0, { sync: true })).map(({ value }) => value);
+      const values = (await new recipes.Log(observer, "/l", text).read(0)).map(({ value }) => value);
       if (told.status === "fulfilled") expect([told.value, values]).toEqual([1, ["first", "second"]]);
       else expect(values.length).toBeLessThanOrEqual(2);
     },

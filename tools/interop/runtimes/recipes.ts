@@ -717,8 +717,8 @@ void check("Log", async () => {
     "positions",
   );
   has(await log.lastAppend(wait), { sequence: 2, count: 4, position: first + 1 });
-  equal(await log.bounds({ sync: true }), { first, next: first + 5 });
-  const entries: LogEntry<string>[] = await log.read("first", { limit: 10, sync: true });
+  equal(await log.bounds(), { first, next: first + 5 });
+  const entries: LogEntry<string>[] = await log.read("first", { limit: 10 });
   equal(
     entries.map(({ position, value }) => `${position - first} ${value}`),
     ["0 a", "1 b", "2 c", "3 d", "4 e"],

@@ -34,11 +34,11 @@ export async function store(word: string, context: ProgramContext): Promise<void
 
 /** Resets a setting to its default. */
 export async function unset(name: string, context: ProgramContext): Promise<void> {
-  settingOf(name);
+  const setting = settingOf(name);
   await using client = await openClient(context);
   await using config = new Config(client, PATH, { schema });
   await config.unset(name as keyof Schema, { signal: context.signal });
-  context.out(`${name} is back to ${JSON.stringify(config.values[name as keyof Schema])}.`);
+  context.out(`${name} is back to ${JSON.stringify(setting.default)}.`);
 }
 
 function split(word: string): [name: string, text: string] {

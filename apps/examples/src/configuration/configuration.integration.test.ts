@@ -58,11 +58,13 @@ describe("the example configuration", () => {
     expect(JSON.parse(await (await fetch(`${url}/config`)).text()).problems).toEqual([]);
   }, 120_000);
 
-  it("the configuration example starts with the default if the stored value is invalid", async () => {
+  it("the configuration example does not start while a stored value is invalid", async () => {
     await using server = await startTestServer();
     await programs.start(server.connectString, "store", "requestsPerSecond=plenty").ended;
+    const refused = await programs.start(server.connectString, "serve", "--port", "0").ended;
+    expect(refused).toMatchObject({ code: 1, problems: expect.stringContaining(`${PATH}/requestsPerSecond`) });
+    await programs.start(server.connectString, "unset", "requestsPerSecond").ended;
     const { service, url } = await serve(programs, server.connectString);
-    expect(service.output).toContain(`Rejected ${PATH}/requestsPerSecond`);
     expect(service.output).toContain("requestsPerSecond is 100.");
     expect((await fetch(url)).status).toBe(200);
   });

@@ -25,7 +25,7 @@ export async function runService(options: ServiceOptions): Promise<void> {
   await using config = new Config(client, PATH, { schema });
   config.events.on("problem", ({ path, name, what, allowed }) => {
     out(`Rejected ${path}: ${what}; it must be ${allowed}.`);
-    // During the initial load no value is in force yet; the default will be used.
+    // During the initial load no value is in force yet, and `ready` fails.
     if (config.state !== "loading") out(`  ${JSON.stringify(config.values[name as keyof Schema])} remains in effect.`);
   });
   await config.ready({ signal });

@@ -43,7 +43,7 @@ describe("the example log", () => {
     // A second run appends nothing.
     expect((await programs.start(server.connectString, ...args).ended).code).toBe(0);
     await using client = await connect(server.connectString);
-    expect((await new Log(client, PATH).bounds({ sync: true })).next).toBe(LINES);
+    expect((await new Log(client, PATH).bounds()).next).toBe(LINES);
   }, 120_000);
 
   it("the log example copies the log without gaps or duplicates although the reader is killed and restarted", async () => {

@@ -29,7 +29,7 @@ export async function runReader(options: ReaderOptions): Promise<void> {
   const last = lines.at(-1);
   let next = last === undefined ? undefined : (JSON.parse(last) as CopiedLine).position + 1;
 
-  const bounds = await log.bounds({ sync: true, signal });
+  const bounds = await log.bounds({ signal });
   if (next !== undefined && next > bounds.next) {
     const text = `${copy} ends at entry ${next - 1}, and the log at ${bounds.next - 1}: it is the copy of another log.`;
     throw new Error(`${text} Move it away to start a new copy.`);

@@ -1,9 +1,10 @@
 /** A barrier that blocks while its znode exists. */
 
-import { type Acl, type Client, isCoordinationError, type OptionRules, rules } from "@rookery/client";
-import { createIfMissing, expectedCodes, retryTransient } from "../support/calls.ts";
+import { type Acl, type Client, type OptionRules, rules } from "@rookery/client";
+import { createIfMissing, expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { checkDeadline } from "../support/deadline.ts";
+import { readInOrder, runSerially } from "../support/run-serially.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
 
@@ -37,27 +38,23 @@ export class Barrier {
   /** Sets the barrier. Does nothing if it is already set. Missing parents are created as containers. */
   set(options?: WaitOptions): Promise<void> {
     return limit(about(this.client, "setting the barrier", this.path), options, (signal) =>
-      createIfMissing(this.client, this.path, undefined, { acl: this.acl, parents: "container", signal }),
+      runSerially(this.client, this.path, signal, () =>
+        createIfMissing(this.client, this.path, undefined, { acl: this.acl, parents: "container", signal }),
+      ),
     );
   }
 
   /** Removes the barrier. Does nothing if it is not set. */
   remove(options?: WaitOptions): Promise<void> {
-    return limit(about(this.client, "removing the barrier", this.path), options, (signal) =>
-      retryTransient(this.client, signal, async () => {
-        try {
-          await this.client.delete(this.path, { signal, expectedCodes });
-        } catch (error) {
-          if (!isCoordinationError(error, "NO_NODE")) throw error;
-        }
-      }),
-    );
+    const { client, path } = this;
+    return limit(about(client, "removing the barrier", path), options, async (signal) => {
+      const remove = () => ifExists(client.delete(path, { signal, expectedCodes }));
+      await runSerially(client, path, signal, () => retryTransient(client, signal, remove));
+    });
   }
 
   isSet(options?: WaitOptions): Promise<boolean> {
-    return limit(about(this.client, "looking at the barrier", this.path), options, (signal) =>
-      retryTransient(this.client, signal, async () => (await this.client.exists(this.path, { signal })) !== undefined),
-    );
+    return limit(about(this.client, "looking at the barrier", this.path), options, (signal) => this.exists(signal));
   }
 
   /**
@@ -66,8 +63,13 @@ export class Barrier {
   wait(options?: WaitOptions): Promise<void> {
     const { client, path } = this;
     return limit(about(client, "waiting for the barrier", path), options, async (signal) => {
-      await whenGone(client, path, signal);
+      if (await this.exists(signal)) await whenGone(client, path, signal);
       checkDeadline(signal);
     });
+  }
+
+  private async exists(signal: AbortSignal): Promise<boolean> {
+    const { client, path } = this;
+    return (await readInOrder(client, path, signal, () => client.exists(path, { signal }))) !== undefined;
   }
 }

@@ -54,13 +54,13 @@ it("a Config reads the stored values, and follows their changes", async () => {
 it("a Config keeps the last valid value if an invalid one is stored, and reports what is wrong and what is allowed", async () => {
   const { zk } = await start();
   await zk.create("/c/poolSize", "20", { parents: true });
-  await zk.create("/c/flags", "{");
   await using config = new Config(zk, "/c", { schema });
   const problem = vi.fn();
   config.events.on("problem", problem);
   await config.ready();
+  await zk.create("/c/flags", "{");
+  await vi.waitFor(() => expect([...config.problems.keys()]).toEqual(["flags"]));
   expect(config.values.flags).toEqual({ beta: false });
-  expect([...config.problems.keys()]).toEqual(["flags"]);
   await zk.set("/c/poolSize", "0");
   await vi.waitFor(() => expect(problem).toHaveBeenCalledTimes(2));
   expect(problem.mock.calls[1]?.[0]).toEqual({
@@ -404,16 +404,30 @@ it("a Config holds back a transaction whose refused value was deleted before the
   expect(config.values).toEqual({ driver: "mysql", url: "old", pool: 6 });
 });
 
-it("a new Config starts with the allowed values of a refused transaction", async () => {
-  const { zk, open } = await startDatabase();
-  await zk.transaction().set("/c/driver", "postgres").set("/c/url", "new").commit();
-  const config = await open();
-  expect(config.values).toEqual({ driver: "sqlite", url: "new", pool: 5 });
-  expect([...config.problems.keys()]).toEqual(["driver"]);
-  await using strict = new Config(zk, "/c", { schema: { ...database, url: string() } });
-  strict.events.on("problem", () => {});
-  await strict.ready();
-  expect(strict.values.url).toBe("new");
+it.each<[string, (zk: Client) => Promise<unknown>]>([
+  ["a value", (zk) => zk.transaction().set("/c/driver", "postgres").set("/c/url", "new").commit()],
+  ["a deletion", (zk) => zk.transaction().set("/c/driver", "postgres").delete("/c/url").commit()],
+  [
+    "a value, which a later write hides",
+    (zk) =>
+      Promise.all([
+        zk.transaction().set("/c/driver", "postgres").set("/c/url", "new").commit(),
+        zk.set("/c/driver", "pg"),
+      ]),
+  ],
+])("a new Config is not ready until it is corrected, if a refused value was stored with %s", async (_, change) => {
+  const { zk } = await startDatabase();
+  await change(zk);
+  await using config = new Config(zk, "/c", { schema: database });
+  config.events.on("problem", () => {});
+  await expect(config.ready()).rejects.toMatchObject({
+    code: "BAD_ARGUMENTS",
+    message: expect.stringContaining("/c/driver"),
+  });
+  expect(() => config.values).toThrow("no values yet");
+  await config.set("driver", "sqlite");
+  await config.ready();
+  expect(config.values).toMatchObject({ driver: "sqlite", url: expect.not.stringContaining("old") });
 });
 
 it("an update of a value that is held back starts from the stored value", async () => {

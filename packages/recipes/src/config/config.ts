@@ -18,14 +18,16 @@ import {
 import type { CacheState } from "../caches/cache.ts";
 import { detached } from "../support/async-context.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
-import { isInterruption } from "../support/calls.ts";
+import { isInterruption, upToDate } from "../support/calls.ts";
 import { checkRecipe, NAME, syncResult, WITHOUT_ACL, withMethods } from "../support/checks.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
+import { exactText, isWellFormed } from "../support/json.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
 import { notify, reportProblem } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
+import { runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
 import { addSetIfUnchanged, VERSION_MIN } from "../support/versions.ts";
 import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
@@ -53,7 +55,7 @@ export interface ConfigChange<Schema extends ConfigSchema> {
   readonly previous: ConfigValues<Schema>;
 }
 
-/** A stored value that is not used. The last good value stays in force, or the default if there was none. */
+/** A stored value that is not used. The last good value stays in force. */
 export interface ConfigProblem {
   readonly path: string;
   /** Empty if the configuration as a whole cannot be read. That is tried again after a backoff. */
@@ -119,8 +121,9 @@ const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES,
  *
  * All values are read as of one moment. Values that one `setAll`, or any transaction, has stored show together or not
  * at all. An earlier state never follows a later one. A stored value that is not allowed is reported as a problem, and
- * the last good value stays in force, or the default if there was none. The values that were changed together with it
- * wait until it is corrected or they are stored again. At the start, every allowed value is used. While there is no
+ * the last good value stays in force. The values that were changed together with it wait until it is corrected or they
+ * are stored again. A process that starts has no last good value, so it is not ready while a stored value is not
+ * allowed. While there is no
  * connection, the values are those seen last. After that, also in another session, the differences are reported.
  *
  * All values together must fit in one reply (`replyBytesMax`; servers allow about 1 MB). A configuration needs
@@ -191,8 +194,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   /**
    * Resolves when there are values.
    *
-   * @throws CoordinationError `BAD_ARGUMENTS` if a value without a default is missing or not allowed: the message says
-   *   which. The configuration is followed all the same, and there are values as soon as that value has been stored.
+   * @throws CoordinationError `BAD_ARGUMENTS` if a stored value is not allowed, or one without a default is missing: the
+   *   message says which. The configuration is followed all the same, and there are values as soon as that value has been stored.
    *   `TIMEOUT`, `ABORTED`, `CLOSED` …
    */
   ready(options: WaitOptions = {}): Promise<void> {
@@ -257,7 +260,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     checkOptions("versions", options.versions, Object.fromEntries(this.names.map((name) => [name, VERSION])));
     const texts = new Map<string, string>();
     for (const [name, value] of Object.entries(values)) texts.set(name, this.textOf(name, value));
-    await this.store(texts, new Map(Object.entries(options.versions ?? {})), options);
+    await this.inOrder(options, this.storing(texts, new Map(Object.entries(options.versions ?? {}))));
   }
 
   /**
@@ -269,26 +272,34 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     const { version } = options;
     this.settingOf(name);
     const expected = typeof version === "number" ? version : undefined;
-    await this.store(new Map([[name, undefined]]), new Map([[name, expected]]), options);
+    await this.inOrder(options, this.storing(new Map([[name, undefined]]), new Map([[name, expected]])));
+  }
+
+  /** Runs a write after this client's earlier writes of the configuration. */
+  private inOrder<T>({ signal, timeoutMs }: WaitOptions, act: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.untilEnd(`writing ${this.path}`, { signal, timeoutMs }, (limits) =>
+      runSerially(this.client, this.path, limits, () => act(limits)),
+    );
   }
 
   /**
+   * Returns the function that stores the texts.
+   *
    * @param texts - The texts by name. Undefined deletes a value.
    * @param wereRead - The expected versions were read from the znodes, so −1 does not stand for any version.
    */
-  private async store(
+  private storing(
     texts: ReadonlyMap<string, string | undefined>,
     expected: ReadonlyMap<string, ExpectedVersion | undefined>,
-    options: WaitOptions,
     wereRead = false,
-  ): Promise<void> {
+  ): (signal: AbortSignal) => Promise<void> {
     // The caller's version belongs to the znode that was read last. Remember which znode that is.
     const targets = [...texts.keys()].flatMap((name) => {
       const stored = this.stored.get(name);
       return stored !== undefined && stored.version === expected.get(name) ? [{ name, czxid: stored.czxid }] : [];
     });
     let isGuarded = targets.length > 0;
-    await this.write({ signal: options.signal, timeoutMs: options.timeoutMs }, async (signal) => {
+    const tryOnce = async (signal: AbortSignal) => {
       const other = targets.find(({ name, czxid }) => (this.stored.get(name)?.czxid ?? czxid) !== czxid);
       if (other !== undefined) throw recreatedError(this.pathOf(other.name));
       const transaction: AnyTransaction = this.client.transaction();
@@ -318,70 +329,75 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
         return texts.has(name) && texts.get(name) === undefined;
       }
       return true;
-    });
+    };
+    return (signal) => this.write(signal, tryOnce);
   }
 
   /**
    * Stores what `change` makes of the stored value. Calls `change` again if somebody else has stored a value meanwhile.
    * Resolves with the value that was stored.
+   *
+   * @throws CoordinationError `BAD_ARGUMENTS` if the stored value is not allowed. `set` replaces such a value.
    */
   async update<Name extends keyof Schema & string>(
     name: Name,
     change: (value: ConfigValues<Schema>[Name]) => ConfigValues<Schema>[Name],
     options: WaitOptions = {},
   ): Promise<ConfigValues<Schema>[Name]> {
-    return limit(about(this.client, "updating", this.pathOf(name)), options, async (signal) => {
-      checkArgument("change", change, rules.function);
+    const act = async (signal: AbortSignal) => {
       for (;;) {
-        await abortable(this.refresh(), signal);
+        await upToDate(this.client, signal, () => abortable(this.refresh(), signal));
         const { values, heldBack } = this;
+        const problem = heldBack.has(name) ? undefined : this.wrong.get(name);
+        // `change` would get an older value, and its result would replace the stored one.
+        if (problem !== undefined) throw problemError(problem);
         const stored = heldBack.has(name) ? (heldBack.get(name) as ConfigValues<Schema>[Name]) : values[name];
         const next = syncResult("The result of change", change(stored));
+        const texts = new Map([[name, this.textOf(name, next)]]);
+        const version = this.stored.get(name)?.version ?? "absent";
         try {
-          const version = this.stored.get(name)?.version ?? "absent";
-          if (version !== -1) await this.set(name, next, { version, signal });
-          else await this.store(new Map([[name, this.textOf(name, next)]]), new Map([[name, -1]]), { signal }, true);
+          await this.storing(texts, new Map([[name, version]]), version === -1)(signal);
           return next;
         } catch (error) {
           if (!isCoordinationError(error, "BAD_VERSION", "NO_NODE", "NODE_EXISTS")) throw error;
         }
       }
+    };
+    return limit(about(this.client, "updating", this.pathOf(name)), options, (signal) => {
+      checkArgument("change", change, rules.function);
+      return this.inOrder({ signal }, act);
     });
   }
 
   /** Calls `act` until it returns true. Each retry starts from freshly read values. */
-  private async write(options: WaitOptions, act: (signal: AbortSignal) => Promise<boolean>): Promise<void> {
-    const what = `writing ${this.path}`;
-    await this.untilEnd(what, options, async (signal) => {
-      await abortable(this.firstRead(), signal);
-      for (let tries = 1; !(await act(signal)); tries++) {
-        if (tries === TRIES)
-          throw new CoordinationError("OVERLOADED", `${what}: others have created and deleted it ${TRIES} times`);
-        await this.client.sync(this.path, { signal });
-        await abortable(this.refresh(), signal);
-      }
-      try {
-        await abortable(this.refresh(), signal);
-      } catch (error) {
-        if (!isCoordinationError(error)) throw error;
-        // The value was stored, and somebody else may have replaced it by now.
-        const { code, message, path, operation, cause } = error;
-        throw new CoordinationError(code, message, { outcome: "unknown", path, operation, cause });
-      }
-    });
+  private async write(signal: AbortSignal, act: (signal: AbortSignal) => Promise<boolean>): Promise<void> {
+    await abortable(this.firstRead(), signal);
+    for (let tries = 1; !(await act(signal)); tries++) {
+      if (tries === TRIES)
+        throw new CoordinationError(
+          "OVERLOADED",
+          `writing ${this.path}: others have created and deleted it ${TRIES} times`,
+        );
+      await this.client.sync(this.path, { signal });
+      await abortable(this.refresh(), signal);
+    }
+    try {
+      await abortable(this.refresh(), signal);
+    } catch (error) {
+      if (!isCoordinationError(error)) throw error;
+      // The value was stored, and somebody else may have replaced it by now.
+      const { code, message, path, operation, cause } = error;
+      throw new CoordinationError(code, message, { outcome: "unknown", path, operation, cause });
+    }
   }
 
   /** Like {@link limit}. The end of this configuration ends `act`, too, with `CLOSED`. */
-  private async untilEnd(
-    what: string,
-    options: WaitOptions,
-    act: (signal: AbortSignal) => Promise<void>,
-  ): Promise<void> {
-    await limit(what, options, async (limits) => {
+  private untilEnd<T>(what: string, options: WaitOptions, act: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return limit(what, options, async (limits) => {
       const ended = new AbortController();
       const unfollow = follow(ended, [limits, this.closing.signal]);
       try {
-        await act(ended.signal);
+        return await act(ended.signal);
       } catch (error) {
         const { endReason } = this;
         if (endReason === undefined || limits.aborted || !isCoordinationError(error, "ABORTED")) throw error;
@@ -404,6 +420,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     try {
       const text = setting.format(syncResult("The value to store", value));
       checkArgument("The result of format", text, rules.string);
+      if (!isWellFormed(text)) throw new Error("UTF-8 cannot hold half of a surrogate pair");
       syncResult("The result of parse", setting.parse(text));
       return text;
     } catch (cause) {
@@ -533,7 +550,6 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     const { refusedChanges, taken } = this;
     const { stats, refused, fresh } = this.parse(found);
     refusedChanges.onRead(parent, stats);
-    // At the start there is no earlier state to keep, and a default would fit no better than the stored value.
     const candidates = this.good === undefined ? [] : [...fresh.keys()];
     // mutation: config-holds-back
     const waiting = refusedChanges.heldBack(refused.keys(), candidates);
@@ -544,7 +560,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     }
     const values: Record<string, unknown> = { ...this.good };
     const changed: (keyof Schema & string)[] = [];
-    let complete = true;
+    // At the start, nothing shows which values were stored together with a refused one, or what it was before.
+    const complete = this.good !== undefined || refused.size === 0;
     for (const name of this.names) {
       const what = refused.get(name);
       const next = fresh.get(name);
@@ -557,9 +574,6 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
         changed.push(name);
       } else {
         this.report(name, what);
-        if (taken.has(name)) continue;
-        values[name] = this.settingOf(name).default;
-        if (values[name] === undefined) complete = false;
       }
     }
     this.onTaken(values as ConfigValues<Schema>, changed, complete);
@@ -623,9 +637,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
       allowed: this.settingOf(name).allowed,
     });
     this.wrong.set(name, problem);
-    const { path, allowed } = problem;
-    const error = new CoordinationError("BAD_ARGUMENTS", `${path}: ${what}; it must be ${allowed}`, { path });
-    reportProblem(this.events as EventEmitter<{ problem: [ConfigProblem] }>, problem, error);
+    reportProblem(this.events as EventEmitter<{ problem: [ConfigProblem] }>, problem, problemError(problem));
   }
 
   // ── End ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -690,6 +702,10 @@ function identityOf({ stat }: Read): Pick<Stored, "version" | "czxid"> {
   return { version: stat.version, czxid: stat.czxid };
 }
 
+function problemError({ path, what, allowed }: ConfigProblem): CoordinationError {
+  return new CoordinationError("BAD_ARGUMENTS", `${path}: ${what}; it must be ${allowed}`, { path });
+}
+
 function recreatedError(path: string): CoordinationError {
   return new CoordinationError("BAD_VERSION", `${path} was deleted and created again`, { path });
 }
@@ -700,9 +716,5 @@ function textIn(found: Found): string | undefined {
     if (found.code === "NO_NODE") return undefined;
     throw found;
   }
-  try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(found.data);
-  } catch {
-    throw new Error("it is not UTF-8");
-  }
+  return exactText(found.data);
 }

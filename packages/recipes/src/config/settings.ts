@@ -2,6 +2,7 @@
 
 import { CoordinationError, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { NUMBER, syncResult, withMethods } from "../support/checks.ts";
+import { isExactNumber, parseExact, stringifyExact } from "../support/json.ts";
 
 export interface Setting<Value> {
   /** What is allowed, human-readable: `an integer from 1 to 64`. */
@@ -48,6 +49,7 @@ export function number(options: NumberOptions = {}): Setting<number> {
       const value = /^\s*[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\s*$/i.test(text) ? Number(text) : Number.NaN;
       if (!Number.isFinite(value) || (integer && !Number.isSafeInteger(value)))
         throw new Error(`${JSON.stringify(text)} is not ${integer ? "an integer" : "a number"}`);
+      if (!isExactNumber(text.trim())) throw new Error(`${text.trim()} would become ${value}`);
       if (value < min) throw new Error(`${value} is less than ${min}`);
       if (value > max) throw new Error(`${value} is more than ${max}`);
       return value;
@@ -121,19 +123,15 @@ export interface JsonOptions<Value> {
   readonly allowed?: string | undefined;
 }
 
-/** A JSON value, deeply frozen. */
+/** A JSON value, deeply frozen. It refuses what `jsonCodec` does, such as a `Set` or a 64-bit number. */
 export function json<Value>(options: JsonOptions<Value> = {}): Setting<Value> {
   checkOptions("setting.json", options, JSON_RULES);
   const { check = (value) => value as Value, allowed = "JSON" } = options;
-  return checked({
+  return checked<Value>({
     allowed,
     default: options.default,
-    parse: (text) => freeze(syncResult("The result of check", check(JSON.parse(text)))),
-    format(value) {
-      const text = JSON.stringify(value);
-      if (text === undefined) throw new Error(`${typeof value} is not JSON`);
-      return text;
-    },
+    parse: (text) => freeze(syncResult("The result of check", check(parseExact(text)))),
+    format: stringifyExact,
   });
 }
 

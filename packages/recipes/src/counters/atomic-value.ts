@@ -1,22 +1,14 @@
 /** A value that many processes change, without overwriting each other's changes by mistake. */
 
-import {
-  type Acl,
-  type Client,
-  checkArgument,
-  isCoordinationError,
-  type OptionRules,
-  rules,
-  TransactionError,
-} from "@rookery/client";
+import { type Acl, type Client, checkArgument, type OptionRules, rules, TransactionError } from "@rookery/client";
 import { Mutex } from "../locks/mutex.ts";
 import { pause } from "../support/auto-reset-event.ts";
-import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/calls.ts";
 import { badArgument, CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { type AnyTransaction, onceWriter } from "../support/exactly-once-write.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
-import { runSerially } from "../support/run-serially.ts";
+import { readInOrder, runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
 import { ABSENT, addSetIfUnchanged, nextVersion, VERSION_MIN } from "../support/versions.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
@@ -45,6 +37,9 @@ export interface AtomicValueOptions<T> {
   /** The ACL of all znodes. Default: the client's. */
   readonly acl?: readonly Acl[] | undefined;
 }
+
+/** Whether a read must show every write that was complete before it. */
+type Freshness = "current" | "any";
 
 interface Current {
   readonly data: Buffer;
@@ -83,7 +78,8 @@ export const ATOMIC_RULES: OptionRules<Omit<AtomicValueOptions<never>, "codec">>
 
 /**
  * One value in one znode, changed atomically. Each change takes effect once, even if replies are lost. A change fails
- * with outcome `unknown` only if the session expires before its outcome is known, or if the call is given up.
+ * with outcome `unknown` only if the session expires before its outcome is known, or if the call is given up. The
+ * calls of one client take effect in their order.
  *
  * ```ts
  * const quota = new AtomicValue(client, "/quota", { codec: jsonCodec<Quota>() });
@@ -91,7 +87,7 @@ export const ATOMIC_RULES: OptionRules<Omit<AtomicValueOptions<never>, "codec">>
  * ```
  *
  * Layout: the znode holds the value as `codec` writes it, as in Curator's DistributedAtomicValue. Missing parents are
- * created as containers. Others may write to the znode as they like: `trySet`, `compareAndSet` and `update` never
+ * created, and stay. Others may write to the znode as they like: `trySet`, `compareAndSet` and `update` never
  * overwrite such a change. `compareAndSet` and `update` also notice that the znode was deleted and created again. There
  * are two exceptions, and in both the new znode must have exactly the version that was read: that version is 16 or
  * more, or others create znodes beside it without a pause.
@@ -119,12 +115,16 @@ export class AtomicValue<T = Buffer> {
 
   /** Undefined if there is no such znode. */
   get(options?: WaitOptions): Promise<Versioned<T> | undefined> {
-    return limit(about(this.client, "reading", this.path), options, (signal) => this.read(signal));
+    const { client, path } = this;
+    return limit(about(client, "reading", path), options, async (signal) => {
+      const current = await readInOrder(client, path, signal, () => this.readData(signal));
+      return current && { value: this.codec.decode(current.data), version: current.version };
+    });
   }
 
   /** Sets the value, whatever it was. Of several calls of one client, the last one wins. */
   async set(value: T, options?: WaitOptions): Promise<void> {
-    const { client, path, acl } = this;
+    const { path, acl } = this;
     const data = encodeWith(this.codec, value);
     const act = async (signal: AbortSignal) => {
       while (
@@ -132,9 +132,7 @@ export class AtomicValue<T = Buffer> {
         !(await this.commit((transaction) => transaction.create(path, data, { acl }), signal))
       );
     };
-    await limit(about(this.client, "setting", path), options, (signal) =>
-      runSerially(client, `${path} set`, signal, () => act(signal)),
-    );
+    await this.inOrder("setting", options, act);
   }
 
   /**
@@ -145,7 +143,7 @@ export class AtomicValue<T = Buffer> {
     if (!Number.isInteger(version) || version < VERSION_MIN)
       throw badArgument(`version is ${String(version)}: it must be that of a value read, or −1.`);
     const data = encodeWith(this.codec, value);
-    return limit(about(this.client, "setting", this.path), options, (signal) =>
+    return this.inOrder("setting", options, (signal) =>
       this.replace(value, data, version === ABSENT ? undefined : { version }, signal),
     );
   }
@@ -156,12 +154,20 @@ export class AtomicValue<T = Buffer> {
    */
   async compareAndSet(expected: T | undefined, value: T, options?: WaitOptions): Promise<boolean> {
     const bytes = expected === undefined ? undefined : encodeWith(this.codec, expected);
+    return this.setIf(
+      (stored) => (bytes === undefined ? stored === undefined : stored?.equals(bytes) === true),
+      value,
+      options,
+    );
+  }
+
+  /** @internal Sets the value if `isExpected` accepts the stored bytes, which are undefined if there is no znode. */
+  setIf(isExpected: (stored: Buffer | undefined) => boolean, value: T, options?: WaitOptions): Promise<boolean> {
     const data = encodeWith(this.codec, value);
-    return limit(about(this.client, "setting", this.path), options, async (signal) => {
+    return this.inOrder("setting", options, async (signal) => {
       for (let tries = 0; ; tries++) {
-        const isSet = await this.withCurrent(tries, signal, async (current) => {
-          const isExpected = bytes === undefined ? current === undefined : current?.data.equals(bytes) === true;
-          if (!isExpected) return false;
+        const isSet = await this.withCurrent("current", tries, signal, async (current) => {
+          if (!isExpected(current?.data)) return false;
           return (await this.replace(value, data, current, signal)) === undefined ? undefined : true;
         });
         if (isSet !== undefined) return isSet;
@@ -175,10 +181,19 @@ export class AtomicValue<T = Buffer> {
    * call succeeds under contention.
    */
   update(change: (current: T | undefined) => T, options?: WaitOptions): Promise<Updated<T>> {
-    return limit(about(this.client, "updating", this.path), options, async (signal) => {
+    return this.updateFrom("current", change, options);
+  }
+
+  /**
+   * @param first - `any` saves the `sync`, for a `change` that draws no conclusion from what it gets. The version check
+   *   then catches a stale read.
+   * @internal
+   */
+  updateFrom(first: Freshness, change: (current: T | undefined) => T, options?: WaitOptions): Promise<Updated<T>> {
+    return this.inOrder("updating", options, async (signal) => {
       checkArgument("change", change, rules.function);
       for (let tries = 0; tries < this.optimisticTries; tries++) {
-        const updated = await this.tryUpdate(change, tries, signal);
+        const updated = await this.tryUpdate(change, tries === 0 ? first : "current", tries, signal);
         if (updated !== undefined) return updated;
         await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(tries, 10), PAUSE_MS_MAX), signal);
       }
@@ -187,7 +202,7 @@ export class AtomicValue<T = Buffer> {
           // The lock excludes only other callers that have used up their optimistic tries. The version check keeps each
           // change correct without it.
           for (let tries = 0; ; tries++) {
-            const updated = await this.tryUpdate(change, tries, signal);
+            const updated = await this.tryUpdate(change, "current", tries, signal);
             if (updated === undefined) continue;
             // The release of the lock may still fail.
             noteWrite(signal);
@@ -199,12 +214,24 @@ export class AtomicValue<T = Buffer> {
     });
   }
 
+  private inOrder<R>(
+    operation: string,
+    options: WaitOptions | undefined,
+    act: (signal: AbortSignal) => Promise<R>,
+  ): Promise<R> {
+    const { client, path } = this;
+    return limit(about(client, operation, path), options, (signal) =>
+      runSerially(client, path, signal, () => act(signal)),
+    );
+  }
+
   private tryUpdate(
     change: (current: T | undefined) => T,
+    freshness: Freshness,
     tries: number,
     signal: AbortSignal,
   ): Promise<Updated<T> | undefined> {
-    return this.withCurrent(tries, signal, async (current) => {
+    return this.withCurrent(freshness, tries, signal, async (current) => {
       const previous = current && this.codec.decode(current.data);
       const value = syncResult("The result of change", change(previous));
       const replaced = await this.replace(value, encodeWith(this.codec, value), current, signal);
@@ -214,11 +241,13 @@ export class AtomicValue<T = Buffer> {
 
   /** Calls `act` with the current value, and with what a write needs in order to notice a change. */
   private async withCurrent<R>(
+    freshness: Freshness,
     tries: number,
     signal: AbortSignal,
     act: (current: Current | undefined) => Promise<R>,
   ): Promise<R> {
-    const current = await this.readData(signal);
+    const attempt = freshness === "current" ? upToDate : retryTransient;
+    const current = await attempt(this.client, signal, () => this.readData(signal));
     const isYoung = current !== undefined && current.version >= 0 && current.version < GUARDED_VERSIONS;
     if (!isYoung || tries >= GUARDED_TRIES) return act(current);
     const { client, path, parent } = this;
@@ -262,21 +291,9 @@ export class AtomicValue<T = Buffer> {
     return this.path.slice(0, this.path.lastIndexOf("/")) || "/";
   }
 
-  private async read(signal: AbortSignal | undefined): Promise<Versioned<T> | undefined> {
-    const current = await this.readData(signal);
-    return current === undefined ? undefined : { value: this.codec.decode(current.data), version: current.version };
-  }
-
-  private readData(signal: AbortSignal | undefined): Promise<Current | undefined> {
-    return retryTransient(this.client, signal, async () => {
-      try {
-        const { data, stat } = await this.client.get(this.path, { signal, expectedCodes });
-        return { data, version: stat.version };
-      } catch (error) {
-        if (isCoordinationError(error, "NO_NODE")) return undefined;
-        throw error;
-      }
-    });
+  private async readData(signal: AbortSignal): Promise<Current | undefined> {
+    const found = await ifExists(this.client.get(this.path, { signal, expectedCodes }));
+    return found && { data: found.data, version: found.stat.version };
   }
 
   /** Returns false if a precondition of the write failed. */
@@ -296,7 +313,7 @@ export class AtomicValue<T = Buffer> {
         const { parent } = this;
         if (parent === "/") throw error;
         await retryTransient(this.client, signal, () =>
-          this.client.ensurePath(parent, { container: true, acl: this.acl, signal }),
+          this.client.ensurePath(parent, { acl: this.acl, signal, ordered: false }),
         );
       }
     }

@@ -2,7 +2,7 @@
 
 import { type Client, CoordinationError, type OptionRules, rules } from "@rookery/client";
 import { checkRecipe, NUMBER, OWN_PATH, WITHOUT_CODEC } from "../support/checks.ts";
-import { type Codec, int32Codec, int64Codec, numberCodec } from "../support/codec.ts";
+import { type Codec, encodeWith, int32Codec, int64Codec, numberCodec } from "../support/codec.ts";
 import type { WaitOptions } from "../support/waiting.ts";
 import { ATOMIC_RULES, AtomicValue, type AtomicValueOptions, type Updated } from "./atomic-value.ts";
 
@@ -47,6 +47,7 @@ export class Counter<Format extends CounterFormat = "text"> {
   readonly client: Client;
   readonly path: string;
   private readonly stored: AtomicValue<CounterNumber<Format>>;
+  private readonly codec: Codec<CounterNumber<Format>>;
   private readonly initial: CounterNumber<Format>;
   private readonly one: CounterNumber<Format>;
 
@@ -56,6 +57,7 @@ export class Counter<Format extends CounterFormat = "text"> {
     const codec = CODECS[format] as unknown as Codec<CounterNumber<Format>>;
     this.client = client;
     this.path = path;
+    this.codec = codec;
     this.one = (format === "int64" ? 1n : 1) as CounterNumber<Format>;
     this.initial = initial ?? ((format === "int64" ? 0n : 0) as CounterNumber<Format>);
     codec.encode(this.initial);
@@ -80,9 +82,11 @@ export class Counter<Format extends CounterFormat = "text"> {
     value: CounterNumber<Format>,
     options?: WaitOptions,
   ): Promise<boolean> {
-    if (await this.stored.compareAndSet(expected, value, options)) return true;
-    if (expected !== this.initial) return false;
-    return this.stored.compareAndSet(undefined, value, options);
+    const bytes = encodeWith(this.codec, expected);
+    // kazoo first creates its znodes without data.
+    const isExpected = (stored: Buffer | undefined) =>
+      stored?.length ? stored.equals(bytes) : expected === this.initial;
+    return this.stored.setIf(isExpected, value, options);
   }
 
   /** Adds `delta`, which may be negative. Resolves with the number before and after. */
@@ -94,7 +98,7 @@ export class Counter<Format extends CounterFormat = "text"> {
       );
     const sum = (current: CounterNumber<Format> = this.initial) =>
       ((current as number) + (delta as number)) as CounterNumber<Format>;
-    const { value, previous }: Updated<CounterNumber<Format>> = await this.stored.update(sum, options);
+    const { value, previous }: Updated<CounterNumber<Format>> = await this.stored.updateFrom("any", sum, options);
     return { value, previous: previous ?? this.initial };
   }
 

@@ -237,7 +237,7 @@ export class SharedValue<T> implements AsyncDisposable {
 
   private create(signal: AbortSignal | undefined): Promise<void> {
     const { acl } = this.options;
-    return createIfMissing(this.client, this.path, this.initial, { acl, parents: "container", signal });
+    return createIfMissing(this.client, this.path, this.initial, { acl, parents: true, signal });
   }
 
   private notify(): void {

@@ -4,21 +4,13 @@
  */
 
 import type { EventEmitter } from "node:events";
-import {
-  type Client,
-  CoordinationError,
-  checkArgument,
-  checkOptions,
-  isCoordinationError,
-  type OptionRules,
-  rules,
-} from "@rookery/client";
+import { type Client, CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
 import type { CachedNode, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { ifExists, limitsOf } from "../support/calls.ts";
+import { afterSync, ifExists, limitsOf } from "../support/calls.ts";
 import {
   CODEC,
   checkRecipe,
@@ -207,7 +199,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
       const ids = await this.childrenOf(path, each);
       const found: ServiceInstance<Payload>[] = [];
       for (let at = 0; at < ids.length; at += READS) {
-        const part = await Promise.all(ids.slice(at, at + READS).map((id) => this.find(name, id, each)));
+        const part = await Promise.all(ids.slice(at, at + READS).map((id) => this.read(this.pathOf(name, id), each)));
         found.push(...part.filter((instance) => instance !== undefined));
       }
       return found;
@@ -222,6 +214,10 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   async find(name: string, id: string, options: CallLimit = {}): Promise<ServiceInstance<Payload> | undefined> {
     checkWait("find", options);
     const path = this.pathOf(name, id);
+    return afterSync(this.client, limitsOf(options), () => this.read(path, options));
+  }
+
+  private async read(path: string, options: CallLimit): Promise<ServiceInstance<Payload> | undefined> {
     const found = await ifExists(this.client.get(path, limitsOf(options)));
     try {
       return found && this.codec.decode(found.data);
@@ -279,12 +275,10 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
 
   private async childrenOf(path: string, options: CallLimit): Promise<string[]> {
     checkWait(`reading ${path}`, options);
-    try {
-      return [...(await this.client.getChildren(path, limitsOf(options))).children].sort();
-    } catch (error) {
-      if (isCoordinationError(error, "NO_NODE")) return [];
-      throw error;
-    }
+    const { client } = this;
+    const limits = limitsOf(options);
+    const found = await afterSync(client, limits, () => ifExists(client.getChildren(path, limits)));
+    return [...(found?.children ?? [])].sort();
   }
 }
 

@@ -7,6 +7,8 @@ import { randomUUID } from "node:crypto";
 import { networkInterfaces } from "node:os";
 import { CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { NAME, NUMBER } from "../support/checks.ts";
+import { jsonCodec } from "../support/codec.ts";
+import { exactText, parseExact } from "../support/json.ts";
 
 /**
  * - `DYNAMIC`: the instance goes with the session of the process that registered it.
@@ -108,7 +110,7 @@ export interface InstanceCodec<Payload = unknown> {
 export const jsonInstances: InstanceCodec = {
   encode(instance) {
     const { name, id, address, port, sslPort, payload, registrationTimeUTC, serviceType, uriSpec, enabled } = instance;
-    return JSON.stringify({
+    return jsonCodec().encode({
       name,
       id,
       address: address ?? null,
@@ -122,7 +124,7 @@ export const jsonInstances: InstanceCodec = {
     });
   },
   decode(bytes) {
-    const raw: unknown = JSON.parse(Buffer.from(bytes).toString());
+    const raw: unknown = parseExact(exactText(bytes));
     if (typeof raw !== "object" || raw === null || Array.isArray(raw)) throw new TypeError("not a JSON object");
     const { name, id, address, port, sslPort, payload, registrationTimeUTC, serviceType, uriSpec, enabled } =
       raw as Record<string, unknown>;

@@ -85,7 +85,7 @@ it("only a leader proclaims, and its value ends with its znode", async () => {
   await expect(b.proclaim("b:1")).rejects.toThrow("only the leader");
   await expect(a.proclaim("__REVOKE__")).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   await a.proclaim("a:1");
-  const [late] = await Promise.allSettled([a.proclaim("a:2"), lease.release()]);
+  const [, late] = await Promise.allSettled([a.proclaim("a:2"), a.proclaim("a:3"), lease.release()]);
   expect(late).toMatchObject({ reason: { code: "ABORTED" } });
   await expect.poll(async () => (await b.participants()).map(({ id }) => id)).toEqual(["b", "a"]);
 });

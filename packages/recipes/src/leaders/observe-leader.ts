@@ -1,7 +1,7 @@
 /** Follows who leads an election, without taking part in it. */
 import { type Client, type OptionRules, rules } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
-import { connected, expectedCodes, ifExists, unwatch } from "../support/calls.ts";
+import { afterSync, connected, expectedCodes, ifExists, unwatch } from "../support/calls.ts";
 import { checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { contender } from "../support/contenders.ts";
 import { throwLater, warn } from "../support/notify.ts";
@@ -101,7 +101,8 @@ class LeaderWatcher {
     await connected(client, signal);
     bell.reset();
     watched.add(path);
-    const found = await ifExists(client.getChildren(path, { watch, signal, expectedCodes }));
+    const list = () => ifExists(client.getChildren(path, { watch, signal, expectedCodes }));
+    const found = await afterSync(client, { signal }, list);
     if (found === undefined && (await client.exists(path, { watch, signal })) !== undefined) bell.ring();
     for (const name of inOrder(found?.children ?? [])) {
       watched.add(childPath(path, name));

@@ -1,5 +1,5 @@
 /** How long the znode of a key stays, in virtual time. */
-import type { Client } from "@rookery/client";
+import { type Client, OPEN_ACL } from "@rookery/client";
 import { afterEach, expect, it, vi } from "vitest";
 import { listeners } from "../../test/listeners.ts";
 import { inVirtualTime, type VirtualWorld } from "../../test/virtual-world.ts";
@@ -119,6 +119,7 @@ it("a znode that a program has created, replaced or written to outlasts its key"
     vi.spyOn(process, "emitWarning").mockImplementation(noop);
     await other.create("/l/old");
     for (const key of ["old", "replaced", "reused", "written", "plain"]) await locks.withLock(key, noop);
+    await other.setAcl("/l/written", OPEN_ACL);
     await other.set("/l/written", "a record");
     for (const path of ["/l/replaced", "/l/reused"])
       await other.transaction().delete(path).create(path, "a record").commit();
@@ -129,14 +130,16 @@ it("a znode that a program has created, replaced or written to outlasts its key"
     expect(await other.exists("/l/replaced")).toMatchObject({ numChildren: 0 });
   }));
 
-it("data that is written to keys gives one warning", async () => {
+it("data that is written to keys in spite of their ACL gives one warning", async () => {
   vi.resetModules();
   const fresh = await import("./index.ts");
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(noop).mock.calls;
   await inScene(async ({ zk, sleep }) => {
     await zk.create("/l/persistent");
     for (const key of ["persistent", "bob", "eve"])
-      await new fresh.Locks(zk, "/l").withLock(key, () => zk.set(`/l/${key}`, "a record"));
+      await new fresh.Locks(zk, "/l").withLock(key, () =>
+        Promise.all([zk.setAcl(`/l/${key}`, OPEN_ACL), zk.set(`/l/${key}`, "a record")]),
+      );
     await sleep(3000);
   });
   expect(warnings).toEqual([

@@ -1,5 +1,6 @@
 /** The error classes that a log adds to those of the client. */
 import { CoordinationError, formatZxid, type Zxid } from "@rookery/client";
+import { recogniseCopies } from "../support/recognise-copies.ts";
 
 /**
  * The requested entries have been truncated. The code is `NO_NODE`. Go on from `first`, and note that entries are
@@ -37,15 +38,3 @@ export class LogFencedError extends CoordinationError {
 
 recogniseCopies(LogTruncatedError, "LogTruncatedError");
 recogniseCopies(LogFencedError, "LogFencedError");
-
-/** Makes `instanceof` also true for errors of another copy of this package, such as its other module format. */
-function recogniseCopies(type: new (...args: never[]) => Error, name: string): void {
-  const mark = Symbol.for(`@rookery/recipes ${name}`);
-  Object.defineProperty(type.prototype, mark, { value: true });
-  Object.defineProperty(type, Symbol.hasInstance, {
-    value(this: unknown, value: unknown): boolean {
-      // Subclasses inherit this function, and have no mark of their own.
-      return this === type ? mark in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
-    },
-  });
-}

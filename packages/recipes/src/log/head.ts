@@ -9,7 +9,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { pause } from "../support/auto-reset-event.ts";
-import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
+import { afterSync, expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { decodeHead, encodeHead, type Head, type Layout } from "./layout.ts";
 
 /** How many reads and deletions are under way at a time. */
@@ -66,10 +66,7 @@ export class HeadStore {
   async open(signal: AbortSignal): Promise<Head> {
     const { client, layout, acl, segmentEntries } = this;
     for (;;) {
-      // The head must be at least as new as this call. A retry policy could reorder the sync and the read if they were
-      // pipelined.
-      await client.sync(this.path, { signal });
-      const head = await this.read(signal);
+      const head = await afterSync(client, { signal }, () => this.read(signal));
       if (head !== undefined) {
         this.known = head;
         return head;

@@ -75,7 +75,7 @@ describe("appending", () => {
     expect(await log.append("a")).toBe(0);
     expect(await log.appendAll(["b", "c"])).toBe(1);
     expect(await log.append("d")).toBe(3);
-    const entries = await open(two).read("first", { sync: true });
+    const entries = await open(two).read("first");
     expect(entries.map(({ position, value }) => [position, value])).toEqual([
       [0, "a"],
       [1, "b"],
@@ -147,7 +147,7 @@ describe("appending", () => {
     expect((await one.getChildren(`${await segmentsPath()}/0000000000000003`)).children).toHaveLength(3);
     // The options of another object do not change a log that exists.
     await open(two, { segmentEntries: 100 }).append("8");
-    expect(values(await log.read(2, { limit: 5, sync: true }))).toEqual(["2", "3", "4", "5", "6"]);
+    expect(values(await log.read(2, { limit: 5 }))).toEqual(["2", "3", "4", "5", "6"]);
     expect(values(await log.read(7))).toEqual(["7", "8"]);
   });
 
@@ -162,7 +162,7 @@ describe("appending", () => {
       }),
     );
     expect(positions.flat().sort((a, b) => a - b)).toEqual(Array.from({ length: 100 }, (_, at) => at));
-    const entries = await open(one).read(0, { sync: true });
+    const entries = await open(one).read(0);
     positions.forEach((mine, writer) => {
       mine.forEach((position, at) => {
         expect(entries[position]?.value).toBe(`${writer}:${at}`);
@@ -192,7 +192,7 @@ describe("exactly once", () => {
     await open(two).append("c");
     server.refuseConnections(false);
     expect(await appended).toBe(1);
-    expect(values(await log.read(0, { sync: true }))).toEqual(["a", "b", "c"]);
+    expect(values(await log.read(0))).toEqual(["a", "b", "c"]);
   });
 
   it("a log is created once when the reply to its creation is lost", async () => {
@@ -261,7 +261,7 @@ describe("exactly once", () => {
     const lost = server.loseNextReply({ opcode: OPCODE.multi });
     expect(await logs[0]?.append("y", { sequence: 10 })).toBe(10);
     await lost;
-    expect(await logs[0]?.bounds({ sync: true })).toEqual({ first: 0, next: 11 });
+    expect(await logs[0]?.bounds()).toEqual({ first: 0, next: 11 });
   });
 
   it("a log appends exactly once for any mixture of writers, batches and faults", async () => {
@@ -315,7 +315,7 @@ describe("exactly once", () => {
           const expected = Array.from({ length: total }, (_, at) => appended.get(at));
           expect(appended.size).toBe(total);
           expect(values(await followed)).toEqual(expected);
-          expect(values(await open(one).read(0, { sync: true }))).toEqual(expected);
+          expect(values(await open(one).read(0))).toEqual(expected);
           if (truncated) {
             const half = Math.floor(total / 2);
             expect(await open(one).truncateBefore(half)).toBe(half);
@@ -348,7 +348,7 @@ describe("giving up", () => {
     server.refuseConnections(false);
     // Appends that were sent together stay together: the outcome of those that gave up was unknown.
     await kept;
-    expect(values(await log.read(0, { sync: true }))).not.toContain("e");
+    expect(values(await log.read(0))).not.toContain("e");
   });
 
   it("a log honours a timeout signal beside a lease, also across a garbage collection", async () => {
@@ -404,7 +404,7 @@ describe("fencing", () => {
     await open(two).append("c", { lease: lease(7) });
     await expect(log.append("d", { lease: lease(5) })).rejects.toBeInstanceOf(LogFencedError);
     await expect(log.append("d")).rejects.toMatchObject({ code: "BAD_VERSION", token: 7n, outcome: "not-applied" });
-    expect(values(await log.read(0, { sync: true }))).toEqual(["a", "b", "c"]);
+    expect(values(await log.read(0))).toEqual(["a", "b", "c"]);
   });
 
   it("a log fences out earlier owners before the new one has appended", async () => {

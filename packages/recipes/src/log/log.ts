@@ -30,12 +30,13 @@
 import { randomBytes } from "node:crypto";
 import { type Client, CoordinationError, checkArgument, checkOptions, rules } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
-import { retryTransient, unwatch } from "../support/calls.ts";
+import { retryTransient, unwatch, upToDate } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
-import { encodeWith } from "../support/codec.ts";
+import { encodeWith, jsonCodec } from "../support/codec.ts";
+import { exactText, parseExact } from "../support/json.ts";
 import { warn } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
-import { about, follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { abortable, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { Appender } from "./appender.ts";
 import { LogFencedError, LogTruncatedError } from "./errors.ts";
 import { HeadStore } from "./head.ts";
@@ -43,7 +44,6 @@ import { ID_BYTES, isCount, Layout, type WriterState } from "./layout.ts";
 import {
   APPEND_RULES,
   type AppendOptions,
-  BOUNDS_RULES,
   checkStart,
   type Fencing,
   LEASE,
@@ -99,6 +99,8 @@ export class Log<T = unknown> {
   private readonly reader: EntryReader<T>;
   private readonly appender: Appender;
   private readonly truncator: Truncator;
+  /** Resolves when all appends so far have ended. */
+  private appended: Promise<unknown> = Promise.resolve();
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
   constructor(client: Client, path: string, options: LogOptions<T> = {}) {
@@ -169,9 +171,13 @@ export class Log<T = unknown> {
     const given = new AbortController();
     const unfollow = follow(given, [lease?.signal, options.signal]);
     try {
-      return await limit(about(this.client, "appending to", this.path), { timeoutMs, signal: given.signal }, (signal) =>
-        this.appender.enqueue({ id, payloads, bytes, token: lease?.token, sequence }, signal),
+      const appending = limit(
+        about(this.client, "appending to", this.path),
+        { timeoutMs, signal: given.signal },
+        (signal) => this.appender.enqueue({ id, payloads, bytes, token: lease?.token, sequence }, signal),
       );
+      this.appended = Promise.allSettled([this.appended, appending]).then(() => {});
+      return await appending;
     } finally {
       unfollow();
     }
@@ -201,10 +207,7 @@ export class Log<T = unknown> {
     const { writer } = this;
     if (writer === undefined) throw badArgument("lastAppend is for a log with the option writer.");
     return limit(about(this.client, "reading", this.path), options, async (signal) => {
-      const found = await retryTransient(this.client, signal, async () => {
-        await this.client.sync(this.layout.path, { signal });
-        return this.appender.readWriter(writer, signal);
-      });
+      const found = await this.readInOrder(signal, () => this.appender.readWriter(writer, signal));
       return found?.state;
     });
   }
@@ -227,20 +230,12 @@ export class Log<T = unknown> {
 
   // ── Reading ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Where the log begins and ends, as the server knows it. With `sync` the answer is no older than this call. */
-  async bounds(options: WaitOptions & { readonly sync?: boolean | undefined } = {}): Promise<LogBounds> {
-    checkOptions("bounds", options, BOUNDS_RULES);
-    return limit(
-      about(this.client, "reading", this.path),
-      { signal: options.signal, timeoutMs: options.timeoutMs },
-      async (signal) => {
-        const head = await retryTransient(this.client, signal, async () => {
-          if (options.sync === true) await this.client.sync(this.path, { signal });
-          return this.heads.read(signal);
-        });
-        return { first: head?.first ?? 0, next: head?.next ?? 0 };
-      },
-    );
+  /** Where the log begins and ends. */
+  async bounds(options: WaitOptions = {}): Promise<LogBounds> {
+    return limit(about(this.client, "reading", this.path), options, async (signal) => {
+      const head = await this.readInOrder(signal, () => this.heads.read(signal));
+      return { first: head?.first ?? 0, next: head?.next ?? 0 };
+    });
   }
 
   /**
@@ -256,8 +251,7 @@ export class Log<T = unknown> {
       about(this.client, "reading", this.path),
       { signal: options.signal, timeoutMs: options.timeoutMs },
       (signal) =>
-        retryTransient(this.client, signal, async () => {
-          if (options.sync === true) await this.client.sync(this.path, { signal });
+        this.readInOrder(signal, async () => {
           const head = await this.heads.read(signal);
           return head === undefined ? [] : this.reader.readFrom(from, most, head, signal);
         }),
@@ -288,7 +282,8 @@ export class Log<T = unknown> {
       for (;;) {
         const head = await read((signal) => {
           bell.reset();
-          return this.heads.read(signal, bell.ring);
+          const readHead = () => this.heads.read(signal, bell.ring);
+          return at === "next" ? upToDate(this.client, signal, readHead) : readHead();
         });
         if (at === "next") at = head?.next ?? 0;
         while (head !== undefined && (typeof at === "number" ? at : head.first) < head.next) {
@@ -309,6 +304,12 @@ export class Log<T = unknown> {
     }
   }
 
+  /** Reads the current state, after this object's earlier appends. */
+  private async readInOrder<R>(signal: AbortSignal, read: () => Promise<R>): Promise<R> {
+    await abortable(this.appended, signal);
+    return upToDate(this.client, signal, read);
+  }
+
   private encode(value: T, id: Buffer): Buffer {
     const payload = encodeWith(this.codec, value);
     if (payload.length > this.entryBytesMax)
@@ -325,11 +326,5 @@ export class Log<T = unknown> {
   }
 }
 
-const JSON_CODEC: LogCodec<unknown> = {
-  encode(value) {
-    const text = JSON.stringify(value);
-    if (text === undefined) throw badArgument(`JSON has no ${typeof value}: give the log a codec.`);
-    return text;
-  },
-  decode: (data) => JSON.parse(data.toString()),
-};
+/** The reader wraps an error of `decode` with the position of the entry. */
+const JSON_CODEC: LogCodec<unknown> = { encode: jsonCodec().encode, decode: (data) => parseExact(exactText(data)) };

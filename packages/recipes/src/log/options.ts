@@ -82,11 +82,6 @@ export interface AppendOptions extends WaitOptions {
 export interface ReadOptions extends WaitOptions {
   /** How many entries to read at most. A positive integer, default 1000. */
   readonly limit?: number | undefined;
-  /**
-   * Whether the read sees everything that anybody appended before this call. Without this a server may lag behind.
-   * Default false.
-   */
-  readonly sync?: boolean | undefined;
 }
 
 export interface TailOptions {
@@ -138,8 +133,7 @@ export const LEASE: Rule = {
   allows: (value) => typeof Object(value).token === "bigint",
 };
 export const APPEND_RULES: OptionRules<AppendOptions> = { ...WAIT_RULES, lease: LEASE, sequence: rules.integer(0) };
-export const BOUNDS_RULES = { ...WAIT_RULES, sync: rules.boolean };
-export const READ_RULES: OptionRules<ReadOptions> = { ...BOUNDS_RULES, limit: rules.integer(1) };
+export const READ_RULES: OptionRules<ReadOptions> = { ...WAIT_RULES, limit: rules.integer(1) };
 export const TAIL_RULES: OptionRules<TailOptions> = { ...SIGNAL_RULES, readAhead: rules.integer(1, READ_AHEAD_MAX) };
 
 export function checkStart(from: LogStart): void {

@@ -2,19 +2,12 @@
  * The members of a group. Each member is an ephemeral below one znode, and every process can follow who comes and goes.
  */
 
-import {
-  type Client,
-  CoordinationError,
-  checkArgument,
-  isCoordinationError,
-  type OptionRules,
-  rules,
-} from "@rookery/client";
+import { type Client, CoordinationError, checkArgument, type OptionRules, rules } from "@rookery/client";
 import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { ifExists, limitsOf } from "../support/calls.ts";
+import { afterSync, ifExists, limitsOf } from "../support/calls.ts";
 import { checkRecipe, NAME, POSITIVE_INTEGER, WITHOUT_ACL } from "../support/checks.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
@@ -243,12 +236,9 @@ export class Party implements AsyncDisposable {
 
   private async names(options: WaitOptions): Promise<string[]> {
     checkWait(`reading ${this.path}`, options);
-    try {
-      const { children } = await this.client.getChildren(this.path, limitsOf(options));
-      return children.filter((name) => name.includes(PARTY));
-    } catch (error) {
-      if (isCoordinationError(error, "NO_NODE")) return [];
-      throw error;
-    }
+    const { client, path } = this;
+    const limits = limitsOf(options);
+    const found = await afterSync(client, limits, () => ifExists(client.getChildren(path, limits)));
+    return found?.children.filter((name) => name.includes(PARTY)) ?? [];
   }
 }

@@ -322,6 +322,7 @@ export class PersistentNode implements AsyncDisposable {
           mode,
           acl,
           parents: this.parents,
+          ordered: false,
           signal,
           expectedCodes,
         }));

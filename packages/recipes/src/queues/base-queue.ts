@@ -14,7 +14,7 @@ import {
   rules,
 } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
-import { retryTransient, unwatch } from "../support/calls.ts";
+import { unwatch, upToDate } from "../support/calls.ts";
 import {
   badArgument,
   CODEC,
@@ -29,13 +29,14 @@ import { allChildren } from "../support/children.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { problemsTo } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
-import { runSerially } from "../support/run-serially.ts";
+import { afterEarlierCalls, isRunning, readInOrder, runSerially } from "../support/run-serially.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import type { ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
 import { countItems, type QueueCounts } from "./counts.ts";
 import type { FailedItem } from "./dead-letter-format.ts";
 import { DeadLetters } from "./dead-letters.ts";
+import { ItemInDoubtError } from "./item-in-doubt.ts";
 import { isItem, type Layout } from "./layout.ts";
 import { OFFER_RULES, offerOptions } from "./offer-options.ts";
 import { commitOnce, type QueueHost, type Write } from "./queue-context.ts";
@@ -143,7 +144,7 @@ export abstract class BaseQueue<T> {
     return limit(
       about(this.client, "reading the size of", this.path),
       options,
-      async (signal) => (await this.names(signal)).length,
+      async (signal) => (await this.readInOrder(signal, () => this.names(signal))).length,
     );
   }
 
@@ -154,11 +155,13 @@ export abstract class BaseQueue<T> {
   counts(options?: WaitOptions): Promise<QueueCounts> {
     return limit(about(this.client, "counting the items of", this.path), options, async (signal) => {
       const { client, locksPath, failedPath } = this;
-      const [names, lockChildren, failed] = await Promise.all([
-        this.names(signal),
-        allChildren(client, locksPath, signal),
-        retryTransient(client, signal, () => client.exists(failedPath, { signal })),
-      ]);
+      const [names, lockChildren, failed] = await this.readInOrder(signal, () =>
+        Promise.all([
+          this.names(signal),
+          allChildren(client, locksPath, signal),
+          client.exists(failedPath, { signal }),
+        ]),
+      );
       return { ...countItems(this.host.layout, names, lockChildren, Date.now()), failed: failed?.numChildren ?? 0 };
     });
   }
@@ -170,12 +173,11 @@ export abstract class BaseQueue<T> {
 
   /**
    * Takes the first item that nobody is working on; undefined if there is none. Only one caller gets an item, and the
-   * item is taken once even if replies are lost. No removal begins after the timeout. The reply to one that is under
-   * way is awaited for 250 ms more, since the item would be lost otherwise.
+   * item is taken once even if replies are lost. No removal begins after the timeout or an abort. One that is under way
+   * is awaited for up to a session timeout more, and its item is returned, since it would be lost otherwise.
    *
-   * @throws CoordinationError with outcome `unknown` if the item may have been taken and lost: the session expired
-   *   before the reply came, or the call was given up. If an item cannot be decoded, the codec's error is thrown, and
-   *   the item stays.
+   * @throws ItemInDoubtError with the item, if the session or the client ends, or that time passes, before the outcome
+   *   is known. If an item cannot be decoded, the codec's error is thrown, and the item stays.
    */
   poll(options?: WaitOptions): Promise<T | undefined> {
     return limit(
@@ -188,7 +190,7 @@ export abstract class BaseQueue<T> {
   /**
    * Like {@link poll}, but waits for an item. A new item wakes all waiters, and no two of them get the same item.
    *
-   * @throws CoordinationError as `poll`; `TIMEOUT`, `ABORTED`.
+   * @throws As `poll`. CoordinationError `TIMEOUT`, `ABORTED`: no item was removed.
    */
   take(options?: WaitOptions): Promise<T> {
     return limit(about(this.client, "taking from", this.path), options, async (signal) => {
@@ -209,13 +211,15 @@ export abstract class BaseQueue<T> {
 
   /**
    * Takes one item after another. The iterator throws `ABORTED` when the signal is aborted. Leaving the loop ends it,
-   * too. If a server refuses a request, as with a full disk, it reports a `problem` and tries again.
+   * too. If a server refuses a request, as with a full disk, it reports a `problem` and tries again. It
+   * throws an {@link ItemInDoubtError}, so that the loop's owner gets the item.
    */
   async *items(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<T, void, undefined> {
     checkOptions("items", options, SIGNAL_RULES);
     const { signal } = options;
     const recovery = new Recovery(this.client, problemsTo(this.events, `taking from ${this.path} tries again`));
-    const take = (limits: AbortSignal) => recovery.run(limits, () => this.take({ signal }), isRefusal);
+    const isRepeated = (error: unknown) => isRefusal(error) && !(error instanceof ItemInDoubtError);
+    const take = (limits: AbortSignal) => recovery.run(limits, () => this.take({ signal }), isRepeated);
     for (;;) yield await limit(`taking from ${this.path}`, { signal }, take);
   }
 
@@ -253,7 +257,8 @@ export abstract class BaseQueue<T> {
   failures(options: FailuresOptions = {}): Promise<readonly FailedItem<T>[]> {
     const read = (signal: AbortSignal) => {
       const { after, limit: most = Number.POSITIVE_INFINITY } = options;
-      return this.deadLetters.page(after === undefined ? "" : this.deadLetters.nameOf(after), most, signal);
+      const from = after === undefined ? "" : this.deadLetters.nameOf(after);
+      return this.readInOrder(signal, () => this.deadLetters.page(from, most, signal));
     };
     return limit(about(this.client, "reading", this.failedPath), options, read, FAILURES_RULES);
   }
@@ -264,14 +269,14 @@ export abstract class BaseQueue<T> {
    */
   restore(failure: Pick<FailedItem<T>, "path">, options?: WaitOptions): Promise<boolean> {
     return limit(about(this.client, "restoring to", this.path), options, (signal) =>
-      this.deadLetters.changeOne("restore", this.deadLetters.nameOf(failure), signal),
+      this.inOrder(signal, () => this.deadLetters.changeOne("restore", this.deadLetters.nameOf(failure), signal)),
     );
   }
 
   /** Deletes a dead letter. Returns false if it has gone. */
   discard(failure: Pick<FailedItem<T>, "path">, options?: WaitOptions): Promise<boolean> {
     return limit(about(this.client, "deleting from", this.failedPath), options, (signal) =>
-      this.deadLetters.changeOne("delete", this.deadLetters.nameOf(failure), signal),
+      this.inOrder(signal, () => this.deadLetters.changeOne("delete", this.deadLetters.nameOf(failure), signal)),
     );
   }
 
@@ -280,7 +285,8 @@ export abstract class BaseQueue<T> {
    * again.
    */
   restoreAll(options: BulkOptions<T> = {}): Promise<number> {
-    const act = (signal: AbortSignal) => this.deadLetters.changeAll("restore", options.where, signal);
+    const act = (signal: AbortSignal) =>
+      this.inOrder(signal, () => this.deadLetters.changeAll("restore", options.where, signal));
     return limit(about(this.client, "restoring to", this.path), options, act, BULK_RULES);
   }
 
@@ -289,7 +295,8 @@ export abstract class BaseQueue<T> {
    * again.
    */
   discardAll(options: BulkOptions<T> = {}): Promise<number> {
-    const act = (signal: AbortSignal) => this.deadLetters.changeAll("delete", options.where, signal);
+    const act = (signal: AbortSignal) =>
+      this.inOrder(signal, () => this.deadLetters.changeAll("delete", options.where, signal));
     return limit(about(this.client, "deleting from", this.failedPath), options, act, BULK_RULES);
   }
 
@@ -316,13 +323,29 @@ export abstract class BaseQueue<T> {
     const data = items.map((item) => this.encode(item));
     const write: Write = (transaction) =>
       data.reduce((all, each) => all.create(`${path}/${prefix}`, each, { sequential: true, acl }), first(transaction));
-    const act = async (signal: AbortSignal) => {
+    const putIfRoom = async (signal: AbortSignal) => {
+      await afterEarlierCalls(client, path, signal);
       await this.waitForCapacity(items.length, signal);
       await commitOnce(this.host, write, signal);
     };
     // Calls wait for capacity and for the queue's creation one after the other. Otherwise a later call could overtake.
-    const inOrder = (signal: AbortSignal) => runSerially(client, path, signal, () => act(signal));
+    // One that waits for capacity holds back only other puts, since a later take may be what makes room.
+    const bounded = `${path} bounded`;
+    const inOrder = (signal: AbortSignal) =>
+      this.maxItems === Number.POSITIVE_INFINITY && !isRunning(client, bounded)
+        ? this.inOrder(signal, () => commitOnce(this.host, write, signal))
+        : runSerially(client, bounded, signal, () => putIfRoom(signal));
     await limit(about(this.client, "putting into", this.path), checked, inOrder, table);
+  }
+
+  /** @internal Makes a change after this client's earlier changes of the queue. */
+  protected inOrder<R>(signal: AbortSignal, change: () => Promise<R>): Promise<R> {
+    return runSerially(this.client, this.path, signal, change);
+  }
+
+  /** @internal Reads the current state, after this client's earlier changes of the queue. */
+  protected readInOrder<R>(signal: AbortSignal, read: () => Promise<R>): Promise<R> {
+    return readInOrder(this.client, this.path, signal, read);
   }
 
   /** @internal The data of an item's znode. */
@@ -338,7 +361,7 @@ export abstract class BaseQueue<T> {
   private async waitForCapacity(count: number, signal: AbortSignal): Promise<void> {
     const { client, path, maxItems } = this;
     if (maxItems === Number.POSITIVE_INFINITY) return;
-    const stat = await retryTransient(client, signal, () => client.exists(path, { signal }));
+    const stat = await upToDate(client, signal, () => client.exists(path, { signal }));
     if (stat === undefined || stat.numChildren + count <= maxItems) return;
     const bell = new Bell();
     try {

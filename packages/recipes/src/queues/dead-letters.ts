@@ -3,7 +3,7 @@
  */
 
 import { CoordinationError, isCoordinationError, ownBytes, type Zxid } from "@rookery/client";
-import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/calls.ts";
 import { syncResult } from "../support/checks.ts";
 import { childrenAfter } from "../support/children.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
@@ -53,7 +53,7 @@ export class DeadLetters<T> {
 
   /** Returns false if the dead letter has gone, or if a job with its id is in the queue. */
   async changeOne(change: "restore" | "delete", name: string, signal: AbortSignal): Promise<boolean> {
-    const letter = await this.read(name, signal);
+    const letter = await upToDate(this.host.client, signal, () => this.read(name, signal));
     return letter !== undefined && (await this.change(change, [letter], signal)) === 1;
   }
 
@@ -63,7 +63,7 @@ export class DeadLetters<T> {
    */
   async changeAll(change: "restore" | "delete", where: Selection<T>, signal: AbortSignal): Promise<number> {
     const { client, failedPath } = this.host;
-    const start = await retryTransient(client, signal, () => client.exists(failedPath, { signal }));
+    const start = await upToDate(client, signal, () => client.exists(failedPath, { signal }));
     if (start === undefined) return 0;
     const isChosen = (failure: FailedItem<T>) =>
       where === undefined || syncResult("The result of where", where(failure));

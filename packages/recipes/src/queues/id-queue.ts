@@ -1,6 +1,7 @@
 /** A queue whose items can be removed while they wait. */
 
 import type { Client } from "@rookery/client";
+import { upToDate } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
@@ -34,23 +35,27 @@ export class IdQueue<T = Buffer> extends BaseQueue<T> {
   /** Removes the items with this id, except those that somebody is working on. Resolves with how many it removed. */
   async removeId(id: string, options?: WaitOptions): Promise<number> {
     const prefix = this.prefixOf(id);
-    return limit(`removing ${id} from ${this.path}`, options, async (signal) => {
-      let count = 0;
-      const names = (await this.names(signal)).filter((name) => name.slice(0, -10) === prefix);
-      for (const name of names) {
-        if (!(await this.taker.remove(name, signal))) continue;
-        noteWrite(signal);
-        count++;
-      }
-      return count;
-    });
+    return limit(`removing ${id} from ${this.path}`, options, (signal) =>
+      this.inOrder(signal, async () => {
+        let count = 0;
+        const names = (await upToDate(this.client, signal, () => this.names(signal))).filter(
+          (name) => name.slice(0, -10) === prefix,
+        );
+        for (const name of names) {
+          if (!(await this.taker.remove(name, signal))) continue;
+          noteWrite(signal);
+          count++;
+        }
+        return count;
+      }),
+    );
   }
 
   /** Whether there is an item with this id, including items that somebody is working on. */
   async hasId(id: string, options?: WaitOptions): Promise<boolean> {
     const prefix = this.prefixOf(id);
     return limit(`looking for ${id} in ${this.path}`, options, async (signal) =>
-      (await this.names(signal)).some((name) => name.slice(0, -10) === prefix),
+      (await this.readInOrder(signal, () => this.names(signal))).some((name) => name.slice(0, -10) === prefix),
     );
   }
 

@@ -12,6 +12,7 @@ export type { QueueCounts } from "./counts.ts";
 export type { FailedItem } from "./dead-letter-format.ts";
 export { type DelayOptions, DelayQueue } from "./delay-queue.ts";
 export { IdQueue } from "./id-queue.ts";
+export { ItemInDoubtError } from "./item-in-doubt.ts";
 export { type JobOptions, JobQueue, type ScheduleOptions } from "./job-queue.ts";
 export { type PriorityOptions, PriorityQueue } from "./priority-queue.ts";
 export { Queue } from "./queue.ts";

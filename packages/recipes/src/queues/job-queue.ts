@@ -1,7 +1,7 @@
 /** A queue for background jobs: priorities, delays, deduplication by id, and repeating schedules. */
 
 import { type Client, checkArgument, type OptionRules, type Rule, rules } from "@rookery/client";
-import { ifExists, retryTransient } from "../support/calls.ts";
+import { ifExists, upToDate } from "../support/calls.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
@@ -107,9 +107,7 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
     const { client, path } = this;
     return limit(about(client, "looking into", path), options, async (signal) => {
       checkArgument("jobId", jobId, ID, path);
-      return (
-        (await retryTransient(client, signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined
-      );
+      return (await this.readInOrder(signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined;
     });
   }
 
@@ -119,20 +117,24 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
    */
   remove(jobId: string, options?: WaitOptions): Promise<boolean> {
     const { client, path, acl } = this.host;
-    return limit(about(client, "removing from", path), options, async (signal) => {
-      checkArgument("jobId", jobId, ID, path);
-      const idPath = jobIdPath(path, jobId);
-      const idsPath = idPath.slice(0, idPath.lastIndexOf("/"));
-      for (;;) {
-        const ids = await retryTransient(client, signal, () => client.exists(idsPath, { signal }));
-        if (ids === undefined || !(await this.has(jobId, { signal }))) return false;
-        const name = (await this.names(signal)).find((each) => JOBS.jobId?.(each) === jobId);
-        if (name !== undefined) return this.taker.remove(name, signal);
-        // The guard fails if the id may belong to a new job by now.
-        const free: Write = (all) => addUnchanged(all, idsPath, creationsBelow(ids) ?? 0, acl).delete(idPath);
-        await ifExists(commitOnce(this.host, free, signal));
-      }
-    });
+    return limit(about(client, "removing from", path), options, (signal) =>
+      this.inOrder(signal, async () => {
+        checkArgument("jobId", jobId, ID, path);
+        const idPath = jobIdPath(path, jobId);
+        const idsPath = idPath.slice(0, idPath.lastIndexOf("/"));
+        for (;;) {
+          const [ids, id] = await upToDate(client, signal, () =>
+            Promise.all([client.exists(idsPath, { signal }), client.exists(idPath, { signal })]),
+          );
+          if (ids === undefined || id === undefined) return false;
+          const name = (await this.names(signal)).find((each) => JOBS.jobId?.(each) === jobId);
+          if (name !== undefined) return this.taker.remove(name, signal);
+          // The guard fails if the id may belong to a new job by now.
+          const free: Write = (all) => addUnchanged(all, idsPath, creationsBelow(ids) ?? 0, acl).delete(idPath);
+          await ifExists(commitOnce(this.host, free, signal));
+        }
+      }),
+    );
   }
 
   /**
@@ -152,7 +154,8 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
       } = offerOptions("schedule", options ?? {}, SCHEDULE_RULES);
       const nextMs = firstTime({ everyMs, cron, timeZone }, Date.now());
       const data = Buffer.from(this.encode(item)).toString("base64");
-      return this.timetable.put(name, { everyMs, cron, timeZone, priority, jobId, nextMs, data }, signal);
+      const wanted = { everyMs, cron, timeZone, priority, jobId, nextMs, data };
+      return this.inOrder(signal, () => this.timetable.put(name, wanted, signal));
     };
     return limit(about(this.client, "scheduling in", this.path), options, act, SCHEDULE_RULES);
   }
@@ -161,13 +164,13 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
   unschedule(name: string, options?: WaitOptions): Promise<boolean> {
     return limit(about(this.client, "unscheduling in", this.path), options, (signal) => {
       checkArgument("The name of a schedule", name, ID, this.path);
-      return this.timetable.delete(name, signal);
+      return this.inOrder(signal, () => this.timetable.delete(name, signal));
     });
   }
 
   schedules(options?: WaitOptions): Promise<readonly Schedule[]> {
     const what = about(this.client, "reading the schedules of", this.path);
-    return limit(what, options, (signal) => this.timetable.list(signal));
+    return limit(what, options, (signal) => this.readInOrder(signal, () => this.timetable.list(signal)));
   }
 
   /** As {@link BaseQueue.consume}. It also fires the schedules. */

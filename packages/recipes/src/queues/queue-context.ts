@@ -23,10 +23,15 @@ export interface QueueHost<T = unknown> {
 export type Write = (transaction: AnyTransaction) => AnyTransaction;
 
 /** Commits exactly once, see `OnceWriter`. Creates the queue if the transaction needs it. */
-export async function commitOnce(host: QueueHost, write: Write, signal: AbortSignal): Promise<void> {
+export async function commitOnce(
+  host: QueueHost,
+  write: Write,
+  signal: AbortSignal,
+  outlastsSignal = false,
+): Promise<void> {
   for (;;) {
     try {
-      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal);
+      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal, outlastsSignal);
     } catch (error) {
       const { code, operation, path = "" } = error instanceof TransactionError ? error : ({} as TransactionError);
       if (code !== "NO_NODE" || operation !== "create" || !path.startsWith(`${host.path}/`)) throw error;
@@ -42,7 +47,7 @@ export async function commitOnce(host: QueueHost, write: Write, signal: AbortSig
  */
 export async function ensureQueue({ client, path, acl }: QueueHost, signal: AbortSignal, below = path): Promise<void> {
   for (const each of new Set([path, below]))
-    await createIfMissing(client, each, undefined, { acl, parents: each === path && "container", signal });
+    await createIfMissing(client, each, undefined, { acl, parents: each === path, signal });
 }
 
 /** The znode that reserves the id of this item, if it has an id. */

@@ -6,7 +6,7 @@
 import type { Stat } from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { Bell } from "../support/auto-reset-event.ts";
-import { expectedCodes, ifExists, isInterruption, retryTransient } from "../support/calls.ts";
+import { expectedCodes, ifExists, isInterruption, retryTransient, upToDate } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
 import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { problemsTo, warn } from "../support/notify.ts";
@@ -53,7 +53,7 @@ export class Schedules {
   async put(name: string, wanted: StoredSchedule, signal: AbortSignal): Promise<void> {
     const path = this.pathOf(name);
     await this.untilNoConflict(async () => {
-      const found = await this.read(path, signal);
+      const found = await upToDate(this.host.client, signal, () => this.read(path, signal));
       const { schedule } = found ?? {};
       // A time that is due has yet to become a job, whatever the timing is from now on.
       const isKept = schedule !== undefined && (schedule.nextMs <= Date.now() || isSameTiming(schedule, wanted));

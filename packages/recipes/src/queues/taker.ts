@@ -3,13 +3,16 @@
  * cached. The queue's Stat shows whether they are still valid, and the queue is listed again only if there is no
  * cheaper way to update them.
  */
-import type { Stat } from "@rookery/client";
+
+import { isCoordinationError, type Stat } from "@rookery/client";
 import type { Bell } from "../support/auto-reset-event.ts";
-import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/calls.ts";
 import { watchedChildren } from "../support/children.ts";
+import { afterEarlierCalls, readInOrder } from "../support/run-serially.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { readState, type StoredState, statePath } from "./attempt-record.ts";
 import { Backlog } from "./backlog.ts";
+import { ItemInDoubtError } from "./item-in-doubt.ts";
 import { frameAll, prefixOf } from "./layout.ts";
 import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./queue-context.ts";
 
@@ -45,9 +48,9 @@ export class Taker<T> {
   }
 
   async peek(signal: AbortSignal): Promise<T | undefined> {
-    const { layout, codec } = this.host;
+    const { client, path, layout, codec } = this.host;
     const refusals: unknown[] = [];
-    await this.list(undefined, signal);
+    await readInOrder(client, path, signal, () => this.list(undefined, signal));
     for (;;) {
       const { name } = this.items.next(Date.now(), (each) => this.locked.has(each));
       if (name === undefined && refusals.length > 0) throw refusals[0];
@@ -61,14 +64,18 @@ export class Taker<T> {
 
   /** @param bell - Rings when there may be an item, if none was taken. */
   async take(bell: Bell | undefined, signal: AbortSignal): Promise<Taken<T>> {
+    const { client, path } = this.host;
+    const list = () => this.list(bell, signal);
     try {
+      if (bell === undefined) await afterEarlierCalls(client, path, signal);
       if (bell === undefined && (await this.update(signal))) {
         const { item } = await this.takeFirst(signal);
         if (item !== undefined) return { item };
       }
       for (;;) {
         bell?.reset();
-        await this.list(bell, signal);
+        // A caller that waits has had a current listing before, and its watch reports the rest.
+        await (bell === undefined ? upToDate(client, signal, list) : list());
         const { hasLost, refusals, ...taken } = await this.takeFirst(signal);
         if (taken.item === undefined && !hasLost && refusals.length > 0) throw refusals[0];
         // An item that another client got first may come back: it is only locked, or a part of it remains. So read
@@ -115,7 +122,7 @@ export class Taker<T> {
       if (found === undefined) continue;
       const [payload, ...rest] = layout.unframe(found.data);
       const item = payload === undefined ? undefined : { value: codec.decode(payload) };
-      const isDone = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal);
+      const isDone = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal, item);
       // If the znode held several items, the rest of them is next.
       if (rest.length > 0) this.items.add(found.name);
       if (isDone && item !== undefined) return { item, hasLost, refusals };
@@ -145,11 +152,13 @@ export class Taker<T> {
   /** Brings the names up to date without a listing. Returns false if it cannot. */
   private async update(signal: AbortSignal): Promise<boolean> {
     const { known, prefixes, items } = this;
-    const { path, layout } = this.host;
+    const { client, path, layout } = this.host;
     if (known === undefined || items.size === 0) return false;
     // In a FIFO queue new items go to the end, so the cached names are still the first.
     if (layout.rank === undefined) return true;
-    const [stat, locked] = await Promise.all([this.stat(path, signal), this.locks(undefined, signal)]);
+    const [stat, locked] = await upToDate(client, signal, () =>
+      Promise.all([this.stat(path, signal), this.locks(undefined, signal)]),
+    );
     const from = creationsBelow(known);
     const to = stat && creationsBelow(stat);
     if (stat?.czxid !== known.czxid || from === undefined || to === undefined) return false;
@@ -199,8 +208,15 @@ export class Taker<T> {
 
   /**
    * Deletes an item, or replaces its data with `rest`. Returns false if another client holds its lock or took it first.
+   *
+   * @param taken - What the caller gets. It is lost unless the outcome is known, so the wait for that outlasts `signal`.
    */
-  private async replace(found: Found, rest: Uint8Array | undefined, signal: AbortSignal): Promise<boolean> {
+  private async replace(
+    found: Found,
+    rest: Uint8Array | undefined,
+    signal: AbortSignal,
+    taken?: Taken<T>["item"],
+  ): Promise<boolean> {
     const { host } = this;
     const { name, version, state } = found;
     const item = `${host.path}/${name}`;
@@ -220,10 +236,13 @@ export class Taker<T> {
           return rest === undefined ? all.delete(item, { version }) : all.set(item, rest, { version });
         },
         signal,
+        taken !== undefined,
       );
       return true;
     } catch (error) {
       if (isConflict(error)) return false;
+      if (taken !== undefined && isCoordinationError(error) && error.outcome === "unknown")
+        throw new ItemInDoubtError(item, taken.value, error);
       throw error;
     }
   }

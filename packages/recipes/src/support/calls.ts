@@ -48,6 +48,22 @@ export function retryTransient<T>(
 }
 
 /**
+ * Makes `read` show every write that was complete before this call. The `sync` shares a round trip with the first
+ * request of `read`, which must not write: its result is dropped if the `sync` fails.
+ */
+export async function afterSync<T>(client: Client, limits: CallOptions, read: () => Promise<T>): Promise<T> {
+  const [synced, answer] = await Promise.allSettled([client.sync("/", limits), read()]);
+  if (synced.status === "rejected") throw synced.reason;
+  if (answer.status === "rejected") throw answer.reason;
+  return answer.value;
+}
+
+/** Like {@link afterSync}, however often the connection breaks. */
+export function upToDate<T>(client: Client, signal: AbortSignal | undefined, read: () => Promise<T>): Promise<T> {
+  return retryTransient(client, signal, () => afterSync(client, { signal }, read));
+}
+
+/**
  * Whether an error is transient: the connection or the session ended and the next one begins by itself, the server was
  * overloaded, or the client had no capacity for another call (`OVERLOADED`: pause before the next try). A `TIMEOUT` is
  * that of a single call. When the caller's own time is over, the error is the reason of the caller's signal.
@@ -96,7 +112,10 @@ export function limitsOf({ signal, timeoutMs }: CallOptions = {}): CallOptions {
   return { signal, timeoutMs, expectedCodes };
 }
 
-/** Creates a znode, however often the connection breaks. If it exists, the right to create it is not needed. */
+/**
+ * Creates a znode, however often the connection breaks. If it exists, the right to create it is not needed. It holds
+ * back no other call of the client.
+ */
 export function createIfMissing(
   client: Client,
   path: string,
@@ -107,7 +126,7 @@ export function createIfMissing(
   const isRefusal = (error: unknown) => isCoordinationError(error, "NO_AUTH");
   return retryTransient(client, signal, async () => {
     try {
-      await client.create(path, data, { ...options, expectedCodes: ["NODE_EXISTS", "NO_AUTH"] });
+      await client.create(path, data, { ...options, ordered: false, expectedCodes: ["NODE_EXISTS", "NO_AUTH"] });
     } catch (error) {
       if (isCoordinationError(error, "NODE_EXISTS")) return;
       if (!isRefusal(error)) throw error;
@@ -167,10 +186,20 @@ export async function withGrace<T>(
 ): Promise<T> {
   // mutation: write-grace
   if (signal === undefined || signal.aborted || client.state !== "connected") return act(signal);
+  return withLateSignal(signal, GRACE_MS, act);
+}
+
+/** Runs `act` with a signal that is aborted `ms` after `signal`, which is not aborted yet. */
+export async function withLateSignal<T>(
+  signal: AbortSignal | undefined,
+  ms: number,
+  act: (late: AbortSignal | undefined) => Promise<T>,
+): Promise<T> {
+  if (signal === undefined) return act(undefined);
   const late = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const abort = () => {
-    timer = setTimeout(() => late.abort(signal.reason), GRACE_MS);
+    timer = setTimeout(() => late.abort(signal.reason), ms);
   };
   onAbort(signal, abort);
   try {

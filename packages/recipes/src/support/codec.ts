@@ -1,6 +1,9 @@
 /** How values are stored in a znode. */
+
 import { CoordinationError, checkArgument, type Rule, rules } from "@rookery/client";
 import { syncResult } from "./checks.ts";
+import { messageOf } from "./describe-error.ts";
+import { exactText, isExactNumber, isWellFormed, parseExact, stringifyExact } from "./json.ts";
 
 /** Writes and reads values in one format. `encode` and `decode` throw an error for what does not fit the format. */
 export interface Codec<T> {
@@ -16,6 +19,8 @@ const ENCODED: Rule = { ...rules.bytes, must: "a string or bytes; other values n
 export function encodeWith<T>(codec: Pick<Codec<T>, "encode">, value: T): Buffer {
   const encoded = syncResult("The encoded value", codec.encode(syncResult("The value to store", value)));
   checkArgument("The encoded value", encoded, ENCODED);
+  if (typeof encoded === "string" && !isWellFormed(encoded))
+    throw new CoordinationError("BAD_ARGUMENTS", "UTF-8 cannot hold half of a surrogate pair: use toWellFormed().");
   return Buffer.from(encoded);
 }
 
@@ -25,25 +30,39 @@ export const bytesCodec: Codec<Buffer> = {
   decode: (data) => data,
 };
 
-/** UTF-8. */
+/** UTF-8. Other bytes are refused. */
 export const textCodec: Codec<string> = {
   encode: (value) => value,
-  decode: (data) => data.toString(),
+  decode(data) {
+    try {
+      return exactText(data);
+    } catch (cause) {
+      throw new CoordinationError("DATA_INCONSISTENCY", `not UTF-8: ${excerpt(data)}`, { cause });
+    }
+  },
 };
 
-/** JSON. Nothing checks that the data really has the type `T`. */
+/**
+ * JSON: plain objects, arrays, strings, finite numbers, booleans and null. Any other value, such as a `Set` or a `Date`,
+ * is refused, and so is stored data with a number that would be rounded. A property that is undefined is left out.
+ * Nothing checks that the data really has the type `T`.
+ */
 export function jsonCodec<T>(): Codec<T> {
   return {
     encode(value) {
-      const text = JSON.stringify(value);
-      if (text === undefined) throw new CoordinationError("BAD_ARGUMENTS", `JSON cannot represent a ${typeof value}.`);
-      return text;
+      try {
+        return stringifyExact(value);
+      } catch (cause) {
+        const text = `${messageOf(cause)}: convert it first, or use a codec of your own.`;
+        throw new CoordinationError("BAD_ARGUMENTS", text, { cause });
+      }
     },
     decode(data) {
       try {
-        return JSON.parse(data.toString()) as T;
+        return parseExact(exactText(data)) as T;
       } catch (cause) {
-        throw new CoordinationError("DATA_INCONSISTENCY", `not JSON: ${excerpt(data)}`, { cause });
+        const what = cause instanceof TypeError ? cause.message : "not JSON";
+        throw new CoordinationError("DATA_INCONSISTENCY", `${what}: ${excerpt(data)}`, { cause });
       }
     },
   };
@@ -93,6 +112,11 @@ export const numberCodec: Codec<number> = {
     const value = Number(text);
     if (text === "" || !Number.isFinite(value))
       throw new CoordinationError("DATA_INCONSISTENCY", `not a number: ${excerpt(data)}`);
+    if (!isExactNumber(text))
+      throw new CoordinationError(
+        "DATA_INCONSISTENCY",
+        `not a decimal number that a double holds exactly: ${excerpt(data)}`,
+      );
     return value;
   },
 };

@@ -9,7 +9,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { detached } from "./async-context.ts";
-import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
+import { expectedCodes, ifExists, retryTransient, upToDate } from "./calls.ts";
 import { isEphemeral } from "./ephemeral-owner.ts";
 import { childPath, inOrder, isTicketName } from "./ticket-names.ts";
 import { TicketTracker } from "./ticket-tracker.ts";
@@ -43,7 +43,7 @@ const searches = new WeakMap<Client["events"], Map<string, Promise<Contender | u
 
 /** All holders and waiters, in order. Those that go meanwhile are left out. */
 export async function contenders(client: Client, path: string, signal: AbortSignal): Promise<readonly Contender[]> {
-  const names = await retryTransient(client, signal, () => namesAt(client, path, signal));
+  const names = await upToDate(client, signal, () => namesAt(client, path, signal));
   const found = await Promise.all(
     names.map((name) => retryTransient(client, signal, () => contender(client, path, name, signal))),
   );

@@ -20,7 +20,7 @@ import {
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./auto-reset-event.ts";
-import { hasEnded, isInterruption, withGrace } from "./calls.ts";
+import { hasEnded, isInterruption, withGrace, withLateSignal } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
 import { ABSENT, nextVersion } from "./versions.ts";
 import { abortable } from "./waiting.ts";
@@ -111,15 +111,22 @@ export class OnceWriter {
    * Commits what `write` adds to the transaction, exactly once. Calls run one after the other. The mark is operation 0,
    * so the indices in errors begin at 1.
    *
+   * @param outlastsSignal - Once the write may have been applied, wait for its outcome for up to a session timeout
+   *   after `signal`. That is for a write whose caller would lose something otherwise.
    * @throws TransactionError if nothing was applied. CoordinationError with outcome `unknown` if the session expired
    *   before the outcome was known, or if the call was given up.
    */
-  async commit(write: (transaction: AnyTransaction) => AnyTransaction, signal: AbortSignal | undefined): Promise<void> {
+  async commit(
+    write: (transaction: AnyTransaction) => AnyTransaction,
+    signal: AbortSignal | undefined,
+    outlastsSignal = false,
+  ): Promise<void> {
     const turn = this.last;
     const act = async () => {
       await turn;
       checkDeadline(signal);
-      await this.commitNow(write, signal);
+      if (!outlastsSignal) return this.commitNow(write, signal, signal);
+      return withLateSignal(signal, this.client.sessionTimeoutMs, (late) => this.commitNow(write, signal, late));
     };
     if (this.calls++ === 0) this.onTurn(false);
     const done = act();
@@ -138,9 +145,11 @@ export class OnceWriter {
     if (mark !== undefined && mark.version !== ABSENT && mark.session === this.client.sessionId) this.abandon(mark);
   }
 
+  /** @param inDoubt - Replaces `given` from the first try on whose outcome is unknown. */
   private async commitNow(
     write: (transaction: AnyTransaction) => AnyTransaction,
-    signal: AbortSignal | undefined,
+    given: AbortSignal | undefined,
+    inDoubt: AbortSignal | undefined,
   ): Promise<void> {
     const { client } = this;
     // The session in which an earlier try was sent whose reply was lost.
@@ -149,6 +158,7 @@ export class OnceWriter {
     let isDirectoryNew = false;
     for (let attempt = 0; ; attempt++) {
       const isLastTry = hasEnded(client);
+      const signal = sentIn === undefined ? given : inDoubt;
       try {
         if (attempt > (isDirectoryNew ? 1 : 0))
           await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(attempt, 10), PAUSE_MS_MAX), signal);
@@ -188,6 +198,10 @@ export class OnceWriter {
         } else {
           const isOpen = sentIn !== undefined || (isCoordinationError(error) && error.outcome === "unknown");
           if (!isOpen) throw error;
+          if (signal !== inDoubt && isCoordinationError(error, "ABORTED")) {
+            sentIn = client.sessionId;
+            continue;
+          }
           this.abandon(mark);
           throw unknownOutcomeError(error);
         }
@@ -220,8 +234,12 @@ export class OnceWriter {
   }
 
   private async ensureParent(signal: AbortSignal | undefined): Promise<void> {
+    const { client, directory, acl } = this;
+    const how = { acl, signal, ordered: false };
     try {
-      await this.client.ensurePath(this.directory, { container: true, acl: this.acl, signal });
+      // The directory lies beside a znode that stays, so their parents stay too, and may hold data.
+      await client.ensurePath(directory.slice(0, directory.lastIndexOf("/")) || "/", how);
+      await client.ensurePath(directory, { ...how, container: true });
     } catch (error) {
       if (!isInterruption(error) || error === signal?.reason) throw error;
     }

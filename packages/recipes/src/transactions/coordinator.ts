@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { type Acl, type Client, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
-import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
+import { expectedCodes, ifExists, unwatch, upToDate } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
 import { about, type CallDescription, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
@@ -139,7 +139,7 @@ export class TransactionCoordinator {
   async decide(id: string, options: WaitOptions = {}): Promise<Decision> {
     return limit(this.about("deciding", id), options, async (signal) => {
       const startMs = Date.now();
-      const record = await this.ledger.record(id, signal);
+      const record = await upToDate(this.ledger.client, signal, () => this.ledger.record(id, signal));
       const untilMs = startMs + record.decisionTimeoutMs;
       return this.ledger.awaitDecision(record, { countVotes: true, untilMs, bell: new Bell() }, signal);
     });
@@ -150,7 +150,7 @@ export class TransactionCoordinator {
    */
   async abort(id: string, options: WaitOptions = {}): Promise<Decision> {
     return limit(this.about("aborting", id), options, async (signal) => {
-      const record = await this.ledger.record(id, signal);
+      const record = await upToDate(this.ledger.client, signal, () => this.ledger.record(id, signal));
       // If all participants have voted to commit, the transaction is committed.
       return (await this.ledger.decide(record, true, signal)) as Decision;
     });
@@ -188,7 +188,7 @@ export class TransactionCoordinator {
       try {
         for (;;) {
           bell.reset();
-          const acks = await retryTransient(this.ledger.client, signal, () =>
+          const acks = await upToDate(this.ledger.client, signal, () =>
             ifExists(ledger.client.getChildren(ledger.acks(id), { signal, watch: bell.ring, expectedCodes })),
           );
           const record = acks && (await ifExists(ledger.record(id, signal)));
@@ -205,7 +205,9 @@ export class TransactionCoordinator {
 
   /** @throws CoordinationError `NO_NODE` if the transaction is forgotten. */
   async status(id: string, options: WaitOptions = {}): Promise<TransactionStatus> {
-    return limit(this.about("reading", id), options, (signal) => this.ledger.status(id, signal));
+    return limit(this.about("reading", id), options, (signal) =>
+      upToDate(this.ledger.client, signal, () => this.ledger.status(id, signal)),
+    );
   }
 
   /** All transactions that are not forgotten, in the order in which they began. */
@@ -266,7 +268,7 @@ export class TransactionCoordinator {
    */
   async forget(id: string, options: WaitOptions = {}): Promise<void> {
     await limit(this.about("forgetting", id), options, async (signal) => {
-      if ((await this.ledger.status(id, signal)).decision === undefined)
+      if ((await upToDate(this.ledger.client, signal, () => this.ledger.status(id, signal))).decision === undefined)
         throw badArgument(`Transaction ${id} is not decided: it must be before it can be forgotten.`);
       await this.ledger.forget(id, signal);
     });
@@ -280,7 +282,7 @@ export class TransactionCoordinator {
   }
 
   private async readAll(signal: AbortSignal): Promise<TransactionStatus[]> {
-    const ids = await this.ledger.ids(signal);
+    const ids = await upToDate(this.ledger.client, signal, () => this.ledger.ids(signal));
     const all: TransactionStatus[] = [];
     for (let at = 0; at < ids.length; at += PARALLEL) {
       const part = ids.slice(at, at + PARALLEL);
