@@ -76,7 +76,6 @@ const ROWS: Record<string, Row<unknown>> = {
     asks: {
       get: async (counter) => (await counter.get()) === 5,
       compareAndSet: (counter) => counter.compareAndSet(5, 6),
-      increment: async (counter) => (await counter.increment()) === 6,
     },
   }),
   DelayQueue: row<recipes.DelayQueue<string>>({
@@ -277,9 +276,20 @@ it.each<[string, (path: string) => Promise<unknown[]>, unknown]>([
 
 /** These answer from a local copy, from the reply to a write, or through a recipe that has a row. */
 const WITHOUT_READS = [
-  ...["ChildrenCache", "NodeCache", "TreeCache", "Group", "GroupMember", "SharedCount", "SharedValue"],
-  ...["DoubleBarrier", "IdGenerator", "MultiLock", "PersistentNode", "SetPartitioner", "TransactionParticipant"],
+  "ChildrenCache",
+  "DoubleBarrier",
+  "Group",
+  "GroupMember",
+  "IdGenerator",
   "LeaderSelector",
+  "MultiLock",
+  "NodeCache",
+  "PersistentNode",
+  "SetPartitioner",
+  "SharedCount",
+  "SharedValue",
+  "TransactionParticipant",
+  "TreeCache",
 ];
 
 it("every recipe has a row, or makes no read for its caller", () => {

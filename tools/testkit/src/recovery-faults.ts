@@ -164,7 +164,10 @@ async function runOnce<Client extends RecoveryClient>(scenario: RecoveryScenario
   }
 }
 
-/** Overwrites every znode. The returned function restores those that still have the foreign data. */
+/**
+ * Overwrites every znode that takes data, which a recipe's containers do not. The returned function restores those that
+ * still have the foreign data.
+ */
 async function spoil(observer: RecoveryClient, data: Uint8Array): Promise<() => Promise<void>> {
   const write = async (tree: Tree, dataOf: (path: string, now: string) => Uint8Array | undefined) => {
     const writes = [...tree].map(async ([path, { data: now, version }]) => {
@@ -172,7 +175,8 @@ async function spoil(observer: RecoveryClient, data: Uint8Array): Promise<() => 
       if (next !== undefined) await observer.set(path, next, { version });
     });
     for (const each of await Promise.allSettled(writes)) {
-      if (each.status === "rejected" && !["NO_NODE", "BAD_VERSION"].includes(each.reason.code)) throw each.reason;
+      if (each.status === "rejected" && !["NO_NODE", "BAD_VERSION", "NO_AUTH"].includes(each.reason.code))
+        throw each.reason;
     }
   };
   const before = await treeOf(observer);
