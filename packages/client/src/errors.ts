@@ -47,6 +47,7 @@ const SERVER_CODES = {
  * - `REQUEST_TOO_LARGE`, `REPLY_TOO_LARGE`: the frame is above `requestBytesMax` or `replyBytesMax`.
  * - `PROTOCOL_ERROR`: the server broke ZooKeeper's protocol; the session is closed.
  * - `BAD_ARGUMENTS`: a path, an option or a connect string is malformed; nothing was sent. Servers send this code, too.
+ * - `LEASE_LOST`: a recipe's lease was lost before the work under it had ended.
  * - `UNKNOWN`: the server sent an error number that has no name; the message has the number.
  */
 export type CoordinationErrorCode =
@@ -57,6 +58,7 @@ export type CoordinationErrorCode =
   | "REQUEST_TOO_LARGE"
   | "REPLY_TOO_LARGE"
   | "PROTOCOL_ERROR"
+  | "LEASE_LOST"
   | "UNKNOWN";
 
 /**

@@ -11,6 +11,7 @@ import type { Environment } from "../environment.ts";
 import type { SessionOptions } from "../options/session-options.ts";
 import { Connection } from "../session/connection.ts";
 import { Handshake, type HandshakeHost } from "../session/handshake.ts";
+import type { Reliance } from "../session/reliance.ts";
 import { throwLater } from "../watches/watch.ts";
 import { formatHost, type Host } from "./connect-string.ts";
 import type { ServerList } from "./server-list.ts";
@@ -27,6 +28,9 @@ const FIRST_PAUSE_MS = 50;
  */
 const ROUND_PAUSE_MS = 200;
 const ROUND_PAUSE_MS_MAX = 5000;
+/** The longest pause as a fraction of the session timeout, and the same while a lease is running out. */
+const PAUSE_FRACTION = 1 / 3;
+const LEASE_PAUSE_FRACTION = 1 / 30;
 /** The minimum timeout of one attempt, in milliseconds. */
 const ANSWER_MS_MIN = 500;
 /**
@@ -45,6 +49,7 @@ const ERRORS_MAX = 8;
 
 export interface SearchHost extends HandshakeHost {
   readonly servers: ServerList;
+  readonly reliance: Reliance;
   /** The session's timeout, in milliseconds. */
   readonly timeoutMs: number;
   /** Whether the next server must resume an existing session. */
@@ -188,7 +193,10 @@ export class Search {
     else if (violations.length > 0 && violations.length === errors.length) throw violations[0] as Error;
   }
 
-  /** Resolves with the errors of the attempts, when all have failed or no server is needed any more. */
+  /**
+   * Resolves with the errors of the attempts, when all have failed or no server is needed any more. With a lease it does
+   * not wait for silent servers if another has refused, since that one may serve again after an election.
+   */
   private async tryAll(hosts: readonly Host[]): Promise<Error[]> {
     const { host } = this;
     const errors: Error[] = [];
@@ -204,6 +212,7 @@ export class Search {
       }
       for (const address of this.inOrder(addresses, (one) => nameOf(each, one))) {
         if (!host.needsServer) return errors;
+        if (host.reliance.isActive && this.isTrying(nameOf(each, address))) continue;
         const attempt = this.tryServer(each, address, hosts.length * addresses.length).then(
           () => {
             this.lastErrors = [];
@@ -218,8 +227,12 @@ export class Search {
         await this.stagger(attempt);
       }
     }
-    await Promise.all(running);
+    if (!host.reliance.isActive || errors.every((error) => error instanceof ProtocolError)) await Promise.all(running);
     return errors;
+  }
+
+  private isTrying(server: string): boolean {
+    return [...this.attempts].some(({ name }) => name === server);
   }
 
   /** An attempt that ends because another has succeeded, or because the client is closed, is no failure. */
@@ -277,7 +290,9 @@ export class Search {
 
   /** Waits for a random part of `mostMs`, or of less if the session's timeout is short. */
   private pause(mostMs: number): Promise<void> {
-    const ms = this.environment.random() * Math.min(mostMs, ROUND_PAUSE_MS_MAX, this.host.timeoutMs / 3);
+    const { timeoutMs, reliance } = this.host;
+    const fraction = reliance.isActive ? LEASE_PAUSE_FRACTION : PAUSE_FRACTION;
+    const ms = this.environment.random() * Math.min(mostMs, ROUND_PAUSE_MS_MAX, timeoutMs * fraction);
     return new Promise((resolve) => {
       const end = () => {
         timer.stop();

@@ -114,6 +114,44 @@ describe("a server that accepts connections and says nothing", () => {
   });
 });
 
+describe("a session on which a lease depends", () => {
+  it("a server that has refused is tried again while another one is still silent", async () => {
+    await using silent = await FakeServer.start((peer, index) => (index === 0 ? serves(peer, index) : undefined));
+    await using electing = await FakeServer.start((peer, index) =>
+      index === 0 ? void peer.socket.destroy() : serves(peer, index),
+    );
+    let addresses = ["silent"];
+    const real = environmentOf({ silent, electing }, () => addresses);
+    // The limit of an attempt never passes, and the delay before a parallel one is short.
+    const after: Environment["after"] = (ms, act) => real.after(ms >= 5000 ? 600_000 : Math.min(ms, 50), act);
+    await using zk = await connectIn({ ...real, after }, "zk.example", { sessionTimeoutMs: 30_000 });
+    zk.relyOnSession(() => {});
+    addresses = ["silent", "electing"];
+    silent.peers[0]?.socket.destroy();
+    await untilState(zk, "suspended");
+    await untilState(zk, "connected");
+    expect([zk.server, silent.peers.length]).toEqual(["zk.example:2181 (electing)", 2]);
+  });
+
+  it("close and detach notify each holder once, and a holder that comes too late at once", async () => {
+    await using server = await FakeServer.start(serves);
+    for (const end of ["close", "detach"] as const) {
+      const zk = await connectIn(
+        environmentOf({ server }, () => ["server"]),
+        "zk.example",
+      );
+      const told: string[] = [];
+      zk.relyOnSession(() => told.push("released"))();
+      zk.relyOnSession(() => told.push("holder"));
+      const ended = zk[end]();
+      zk.relyOnSession(() => told.push("late"));
+      expect(told).toEqual(["holder", "late"]);
+      await ended;
+      expect(told).toHaveLength(2);
+    }
+  });
+});
+
 describe("a session with a read-only server", () => {
   it("a read-only session moves directly to the server that reports read-write, also among the addresses of one name", async () => {
     const mode =
