@@ -9,17 +9,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 
 const page = readFileSync(new URL("../pages/lock-in-node.md", import.meta.url), "utf8");
 const examples = [...page.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code]) => code);
-const [
-  first = "",
-  lost = "",
-  long = "",
-  fenced = "",
-  tried = "",
-  cron = "",
-  several = "",
-  reentrant = "",
-  ...untested
-] = examples;
+const [first = "", lost = "", fenced = "", tried = "", cron = "", several = "", passed = "", ...untested] = examples;
 
 /** `run` gives an example the names of the first program, and the functions that stand for the reader's own. */
 async function open() {
@@ -80,25 +70,31 @@ it("two processes that run the first program wait for the key, get a token each,
   expect((await zk.exists(key.path))?.numChildren ?? 0).toBe(0);
 });
 
-it("the check of the signal stops the work after a lost lock, and withLock resolves without it", async () => {
-  const { server, zk, run } = await open();
-  const renderInvoice = () => Promise.all([once(zk.events, "state"), server.dropConnections()]);
+it("the check of the signal stops the work after a lost lock, and withLock rejects without it too", async () => {
+  const { zk, locks, run } = await open();
+  const renderInvoice = async () => {
+    const [holder] = await locks.get("order 17").contenders();
+    await zk.delete(holder?.path as string);
+    // The holder's watch may be set only now.
+    await zk.sync();
+  };
   const sendInvoice = vi.fn();
-  await expect(run(lost, { renderInvoice, sendInvoice })).rejects.toMatchObject({ code: "CONNECTION_LOSS" });
+  await expect(run(lost, { renderInvoice, sendInvoice })).rejects.toMatchObject({ code: "NO_NODE" });
   expect(sendInvoice).not.toHaveBeenCalled();
-  await run(lost.replace("signal.throwIfAborted();", ""), { renderInvoice, sendInvoice });
+  const unchecked = run(lost.replace("signal.throwIfAborted();", ""), { renderInvoice, sendInvoice });
+  await expect(unchecked).rejects.toMatchObject({ code: "LEASE_LOST" });
   expect(sendInvoice).toHaveBeenCalledOnce();
 });
 
-it("the example of long work keeps its lock while the server restarts", async () => {
-  const { server, zk, run } = await open();
-  const importCustomers = vi.fn(async ({ signal }: { signal: AbortSignal }) => {
+it("a lock is kept while the server restarts", async () => {
+  const { server, zk, locks, run } = await open();
+  const renderInvoice = async () => {
     await Promise.all([once(zk.events, "state"), server.restart()]);
-    const other = await new Locks(zk, "/locks/imports").get("customers").tryAcquire();
-    return { isAborted: signal.aborted, other };
-  });
-  await run(long, { importCustomers });
-  expect(importCustomers).toHaveResolvedWith({ isAborted: false, other: undefined });
+    expect(await locks.get("order 17").tryAcquire()).toBeUndefined();
+  };
+  const sendInvoice = vi.fn();
+  await run(lost, { renderInvoice, sendInvoice });
+  expect(sendInvoice).toHaveBeenCalledOnce();
 });
 
 it("three replicas that run the example of a cron job send one report for each tick", async () => {
@@ -143,9 +139,10 @@ it("the example of MultiLock holds both keys", async () => {
   expect(mergeInvoices).toHaveResolvedWith([undefined, undefined]);
 });
 
-it("the re-entrant example enters its key twice", async () => {
+it("the example that passes its lease on writes twice under one lock", async () => {
   const { run } = await open();
   const writeEntry = vi.fn();
-  await run(reentrant, { writeEntry });
-  expect(writeEntry.mock.calls).toEqual([["7"]]);
+  await run(passed, { writeEntry });
+  const call = ["7", { signal: expect.any(AbortSignal) }];
+  expect(writeEntry.mock.calls).toEqual([call, call]);
 });

@@ -88,7 +88,6 @@ export {
 /** How a {@link ServiceProvider} chooses among instances. */
 export * as strategies from "./discovery/strategies.ts";
 export {
-  type CloseMode,
   LeaderLatch,
   type LeaderLatchEvents,
   type LeaderLatchOptions,
@@ -103,11 +102,11 @@ export {
   type ContenderOptions,
   type KeyLock,
   type Lease,
+  LeaseLostError,
   type Lock,
   type LockLease,
   type LockOptions,
   Locks,
-  type LossPolicy,
   type MultiLease,
   MultiLock,
   Mutex,

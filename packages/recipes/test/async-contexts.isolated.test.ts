@@ -1,11 +1,9 @@
 /** Whatever a short request begins and leaves running must not stay in that request's async context. */
 import { AsyncLocalStorage, createHook } from "node:async_hooks";
 import { tracingChannel } from "node:diagnostics_channel";
-import { type EventEmitter, once } from "node:events";
 import { type CallTrace, type Client, createClient } from "@rookery/client";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as recipes from "../src/index.ts";
-import { Deferred } from "../src/support/deferred.ts";
 import { HOLDERS } from "./lease-holders.ts";
 import { OPCODE, worldOfTest } from "./world.ts";
 
@@ -79,12 +77,10 @@ it.each(Object.entries(BEGINNINGS))("%s adds no span to the request that has beg
 it("a lease that outlives its request is renewed, watched and released in no request's trace", async () => {
   const world = await worldOfTest();
   const spans = traceCalls();
-  const lease = await storage.run("request", async () =>
-    new recipes.Mutex(await world.client(), "/it", { lossPolicy: "timeout" }).acquire(),
-  );
+  const lease = await storage.run("request", async () => new recipes.Mutex(await world.client(), "/it").acquire());
   spans.length = 0;
   await world.server.dropConnections();
-  await expect.poll(() => spans.map(({ call }) => call)).toEqual(expect.arrayContaining(["sync /"]));
+  await expect.poll(() => spans.map(({ call }) => call)).toEqual(expect.arrayContaining(["multi undefined"]));
   await (await world.client()).set(lease.path, "changed");
   await expect.poll(() => spans.map(({ call }) => call)).toContain(`getData ${lease.path}`);
   expect(spans.filter(({ context }) => context !== undefined)).toEqual([]);
@@ -150,7 +146,7 @@ it.each(Object.entries(HOLDERS))("the function of a %s runs in its caller's cont
   const contexts: unknown[] = [];
   const work = async () => void contexts.push(storage.getStore());
   for (const name of ["first", "second"]) {
-    await storage.run(name, () => holder(zk, "/it", { lossPolicy: "timeout" }, work));
+    await storage.run(name, () => holder(zk, "/it", work));
   }
   expect(contexts).toEqual(["first", "second"]);
 });
@@ -204,54 +200,4 @@ it("a captured context tells a detector of open handles that it keeps no process
   await using zk = createClient(server.connectString);
   await new recipes.Mutex(zk, "/lock").withLock(noop);
   expect(hasRef).toEqual({ RookeryClient: false, RookeryCaller: false });
-});
-
-it("a latch and a participant that a holder has started re-enter its lock", async () => {
-  const zk = await (await worldOfTest()).client();
-  const mutex = new recipes.Mutex(zk, "/lock", { reentrant: true });
-  const entered: Record<string, boolean> = {};
-  const enter = (name: string) => async () => {
-    await using lease = await mutex.tryAcquire();
-    entered[name] = lease !== undefined;
-  };
-  await using latch = new recipes.LeaderLatch(zk, "/latch");
-  latch.events.once("elected", enter("elected"));
-  const callbacks = { prepare: enter("prepare"), commit: enter("commit"), rollback: noop };
-  await using participant = new recipes.TransactionParticipant(zk, "/commits", "a", callbacks);
-  await mutex.withLock(async () => {
-    await Promise.all([latch.start(), participant.start()]);
-    const coordinator = new recipes.TransactionCoordinator(zk, "/commits");
-    await coordinator.decide(await coordinator.begin(["a"]));
-    await expect.poll(() => Object.keys(entered)).toHaveLength(3);
-  });
-  expect(entered).toEqual({ elected: true, prepare: true, commit: true });
-});
-
-it.each<[string, string, (zk: Client) => AsyncDisposable & { readonly events: object }]>([
-  ["a cache", "change", (zk) => new recipes.TreeCache(zk, "/lock")],
-  ["a persistent node", "created", (zk) => new recipes.PersistentNode(zk, "/node")],
-])("%s that a holder has created re-enters its lock at the first %s event", async (_, event, create) => {
-  const zk = await (await worldOfTest()).client();
-  const mutex = new recipes.Mutex(zk, "/lock", { reentrant: true });
-  await mutex.withLock(async ({ token }) => {
-    await using recipe = create(zk);
-    const tried = new Deferred<recipes.Lease | undefined>();
-    (recipe.events as EventEmitter).once(event, () => mutex.tryAcquire().then(tried.resolve, tried.reject));
-    await using lease = await tried.promise;
-    expect(lease?.token).toBe(token);
-  });
-});
-
-// kills mutation: callback-is-no-holder
-it("a listener that a holder has added does not re-enter its lock", async () => {
-  const zk = await (await worldOfTest()).client();
-  const mutex = new recipes.Mutex(zk, "/lock", { reentrant: true });
-  await using cache = new recipes.NodeCache(zk, "/cache");
-  await cache.ready();
-  await mutex.withLock(async () => {
-    const tried = new Deferred<unknown>();
-    cache.events.once("change", () => mutex.tryAcquire().then(tried.resolve, tried.reject));
-    await Promise.all([once(cache.events, "change"), zk.create("/cache")]);
-    expect(await tried.promise).toBeUndefined();
-  });
 });

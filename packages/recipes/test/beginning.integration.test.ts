@@ -9,11 +9,9 @@ import { untilAborted, worldOfTest } from "./world.ts";
 
 const TURNS = 30;
 const LOSSES = 5;
-const NEW_LISTENER = "newListener" as "state";
 
 const UNDER_LEASE: Readonly<Record<string, (zk: Client, begin: (lease: Lease) => void) => Promise<void>>> = {
   mutex: (zk, begin) => new Mutex(zk, "/a").withLock(begin),
-  "re-entrant mutex": (zk, begin) => new Mutex(zk, "/a", { reentrant: true }).withLock(begin),
   "multi-lock": (zk, begin) => new MultiLock([new Mutex(zk, "/a"), new Mutex(zk, "/b")]).withLock(begin),
   semaphore: (zk, begin) => new Semaphore(zk, "/a", { limit: 1 }).withLock(begin),
   selector: (zk, begin) => new LeaderSelector(zk, "/a", async (lease) => begin(lease), {}).run(),
@@ -22,18 +20,21 @@ const UNDER_LEASE: Readonly<Record<string, (zk: Client, begin: (lease: Lease) =>
 it.each(Object.keys(UNDER_LEASE))("work under a %s never begins with a lease that is already lost", async (name) => {
   const zk = await (await worldOfTest()).client();
   const begun: boolean[] = [];
+  let lossesMax = 0;
   for (let turns = 0; turns < TURNS; turns++) {
     let losses = 0;
-    // Tickets and leases listen for state changes from their creation on.
-    const onListener = (event: string) => {
-      if (event === "state" && losses++ < LOSSES)
-        void after(turns, () => zk.events.emit("state", "suspended", "connected"));
-    };
-    zk.events.on(NEW_LISTENER, onListener);
-    await UNDER_LEASE[name]?.(zk, ({ signal }) => void begun.push(signal.aborted));
-    zk.events.off(NEW_LISTENER, onListener);
-    expect(losses).toBeGreaterThan(1);
+    // The client is told of each lease when it is granted.
+    const granted = vi.spyOn(zk, "relyOnSession").mockImplementation(() => {
+      if (losses++ < LOSSES) void after(turns + 1, () => zk.events.emit("state", "expired", "connected"));
+      return () => {};
+    });
+    await UNDER_LEASE[name]?.(zk, ({ signal }) => void begun.push(signal.aborted)).catch((error) =>
+      expect(error).toMatchObject({ code: "LEASE_LOST" }),
+    );
+    granted.mockRestore();
+    lossesMax = Math.max(lossesMax, losses);
   }
+  expect(lossesMax, "the losses before one piece of work").toBeGreaterThan(1);
   expect(begun).toEqual(Array.from({ length: TURNS }, () => false));
 });
 

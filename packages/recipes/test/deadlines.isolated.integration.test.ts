@@ -35,7 +35,6 @@ async function after<T>(recipe: T, use: (recipe: T) => Promise<unknown>): Promis
 
 const LOCKS: Record<string, (zk: Client, path: string) => recipes.Lock> = {
   mutex: (zk, path) => new Mutex(zk, path),
-  "re-entrant mutex": (zk, path) => new Mutex(zk, path, { reentrant: true }),
   "write lock": (zk, path) => new recipes.ReadWriteLock(zk, path).write,
   semaphore: (zk, path) => new Semaphore(zk, path, { limit: 1 }),
   MultiLock: (zk, path) => new MultiLock([new Mutex(zk, `${path}/a`), new Mutex(zk, `${path}/b`)]),
@@ -254,11 +253,9 @@ describe("a busy process, in which a reply overtakes an overdue timer", () => {
   it("a call that has nothing to wait for succeeds with a timeout of 0", () =>
     inVirtualTime(SEED, async ({ client, block }) => {
       const zk = await client(1);
-      const locks = new Locks(zk, "/a", { reentrant: true });
-      const nested = () => locks.withLock("a", () => "in", { timeoutMs: 0 });
-      expect(await locks.withLock("a", () => Promise.all([nested(), block(5)]))).toEqual(["in", undefined]);
       const latch = await leading(zk, "/b");
-      expect(await latch.awaitLeadership({ timeoutMs: 0 })).toBe(latch.lease);
+      const [lease] = await Promise.all([latch.awaitLeadership({ timeoutMs: 0 }), block(5)]);
+      expect(lease).toBe(latch.lease);
     }));
 });
 

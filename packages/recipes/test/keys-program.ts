@@ -6,10 +6,10 @@ import { keysDropped, listeners } from "./listeners.ts";
 
 const [servers = "", count = ""] = process.argv.slice(2);
 const zk = await connect(servers);
-const both = [false, true].map((reentrant) => new Locks(zk, "/keys", { reentrant }));
+const locks = new Locks(zk, "/keys");
 const limits = { signal: new AbortController().signal, timeoutMs: 600_000 };
 let key = 0;
-const lockNext = () => (both[key % 2] as Locks).withLock(`order/${key++}`, () => {}, limits);
+const lockNext = () => locks.withLock(`order/${key++}`, () => {}, limits);
 const grown = await growth(3000, Number(count), lockNext, { settle: () => keysDropped(zk, "/keys") });
 const left = { listeners: listeners(zk), znodes: (await zk.exists("/keys"))?.numChildren ?? 0 };
 await zk.close();

@@ -1,4 +1,4 @@
-/** `lossPolicy: "timeout"` on three real servers of Rookery and of ZooKeeper, with their default timing. */
+/** Leases on three real servers of Rookery and of ZooKeeper, with their default timing. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@rookery/client";
 import { Links } from "@rookery/testkit/links";
@@ -49,10 +49,11 @@ async function withMode(servers: readonly Server[], mode: string): Promise<Serve
   return servers[modes.indexOf(mode)] as Server;
 }
 
-async function open(servers: readonly Server[]): Promise<Client> {
-  const zk = await connect(servers.map(({ address }) => address));
+async function open(servers: readonly Server[], sessionTimeoutMs = 30_000): Promise<Client> {
+  const addresses = servers.map(({ address }) => address);
+  const zk = await connect(addresses, { sessionTimeoutMs });
   onTestFinished(() => zk.close());
-  expect(zk.sessionTimeoutMs).toBe(30_000);
+  expect(zk.sessionTimeoutMs).toBe(sessionTimeoutMs);
   return zk;
 }
 
@@ -67,11 +68,10 @@ describe.each(Object.entries(PROGRAMS))("leases on %s", (_, program) => {
       await new Promise((resolve, reject) => {
         const work = ({ signal }: { signal: AbortSignal }) =>
           new Promise<void>(() => resolve(signals.set(name, signal)));
-        holder(zk, `/${name}`, { lossPolicy: "timeout" }, work).catch(reject);
+        holder(zk, `/${name}`, work).catch(reject);
       });
     }
     const witness = await open(servers);
-    const byDefault = await new Mutex(witness, "/default").acquire();
     const startMs = performance.now();
     const history: string[] = [];
     const note = (what: string) => history.push(`${Math.round(performance.now() - startMs)} ms: ${what}`);
@@ -90,27 +90,46 @@ describe.each(Object.entries(PROGRAMS))("leases on %s", (_, program) => {
     await sleep(22_000);
     const aborted = [...signals].filter(([, signal]) => signal.aborted).map(([name]) => name);
     expect(aborted, history.join("\n")).toEqual([]);
-    expect(byDefault.signal.aborted).toBe(true);
     expect(await new Mutex(await open(servers), "/Mutex").tryAcquire()).toBeUndefined();
   });
 
-  it.each(["follower", "leader"])(
-    "a holder that is cut off with its %s stops before the next grant",
-    LONG,
-    async (mode) => {
-      const { servers, links } = await startLinked(await program());
-      const isolated = await withMode(servers, mode);
-      const zk = await open([isolated]);
-      const { signal } = await new Mutex(zk, "/lock", { lossPolicy: "timeout" }).acquire();
-      const next = new Mutex(await open(servers.filter((each) => each !== isolated)), "/lock");
-      const wasAborted = next.acquire().then(() => signal.aborted);
-      await expect.poll(() => next.contenders()).toHaveLength(2);
-      const id = servers.indexOf(isolated) + 1;
-      for (const other of IDS) {
-        links.cut(id, other);
-        links.cut(other, id);
+  it.each(["follower", "leader"])("a %s that falls silent aborts none of its holders", LONG, async (mode) => {
+    const servers = await startEnsemble(3, { program: await program(), settings: LIMITS });
+    onTestFinished(async () => void (await Promise.all(servers.map((server) => server.discard()))));
+    const silent = await withMode(servers, mode);
+    const signals: AbortSignal[] = [];
+    // The holders renew at different times.
+    for (; signals.length < 6; await sleep(300)) {
+      const zk = await open(servers);
+      if (zk.server?.startsWith(silent.address)) {
+        signals.push((await new Mutex(zk, `/${signals.length}`).acquire()).signal);
       }
-      expect(await wasAborted).toBe(true);
-    },
-  );
+    }
+    silent.process.signal("SIGSTOP");
+    // A lease that was not confirmed again would end within 20 s.
+    await sleep(22_000);
+    silent.process.signal("SIGCONT");
+    expect(signals.map(({ aborted }) => aborted)).toEqual([false, false, false, false, false, false]);
+  });
+
+  it.each([
+    ["follower", 30_000],
+    ["leader", 30_000],
+    ["follower", 4000],
+    ["leader", 4000],
+  ])("a holder that is cut off with its %s stops before the next grant, in %i ms", LONG, async (mode, sessionMs) => {
+    const { servers, links } = await startLinked(await program());
+    const isolated = await withMode(servers, mode);
+    const others = servers.filter((each) => each !== isolated);
+    const { signal } = await new Mutex(await open([isolated], sessionMs), "/lock").acquire();
+    const next = new Mutex(await open(others), "/lock");
+    const wasAborted = next.acquire().then(() => signal.aborted);
+    await expect.poll(() => next.contenders()).toHaveLength(2);
+    const id = servers.indexOf(isolated) + 1;
+    for (const other of IDS) {
+      links.cut(id, other);
+      links.cut(other, id);
+    }
+    expect(await wasAborted).toBe(true);
+  });
 });

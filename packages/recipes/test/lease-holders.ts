@@ -5,35 +5,32 @@ import {
   LeaderLatch,
   LeaderSelector,
   Locks,
-  type LossPolicy,
   MultiLock,
   Mutex,
   ReadWriteLock,
   Semaphore,
+  SetPartitioner,
 } from "../src/index.ts";
 
-export type Work = (lease: { readonly signal: AbortSignal }) => Promise<void>;
+export type Work = (lease: { readonly signal: AbortSignal; readonly token: bigint }) => Promise<void>;
 
 /** Waits for the lease, calls `work` once, and gives the lease up. */
-export type Holder = (zk: Client, path: string, options: { lossPolicy: LossPolicy }, work: Work) => Promise<void>;
+export type Holder = (zk: Client, path: string, work: Work) => Promise<void>;
 
 export const HOLDERS = {
-  Mutex: (zk, path, options, work) => new Mutex(zk, path, options).withLock(work),
-  "re-entered key"(zk, path, { lossPolicy }, work) {
-    const key = new Locks(zk, path, { lossPolicy, reentrant: true }).get("key");
-    return key.withLock(() => key.withLock(work));
-  },
-  writer: (zk, path, options, work) => new ReadWriteLock(zk, path, options).write.withLock(work),
-  Semaphore: (zk, path, { lossPolicy }, work) => new Semaphore(zk, path, { lossPolicy, limit: 1 }).withLock(work),
-  MultiLock: (zk, path, options, work) =>
-    new MultiLock([new Mutex(zk, `${path}/a`, options), new Locks(zk, path, options).get("b")]).withLock(work),
-  async LeaderLatch(zk, path, options, work) {
-    await using latch = new LeaderLatch(zk, path, options);
+  Mutex: (zk, path, work) => new Mutex(zk, path).withLock(work),
+  key: (zk, path, work) => new Locks(zk, path).withLock("key", work),
+  writer: (zk, path, work) => new ReadWriteLock(zk, path).write.withLock(work),
+  Semaphore: (zk, path, work) => new Semaphore(zk, path, { limit: 1 }).withLock(work),
+  MultiLock: (zk, path, work) =>
+    new MultiLock([new Mutex(zk, `${path}/a`), new Locks(zk, path).get("b")]).withLock(work),
+  async LeaderLatch(zk, path, work) {
+    await using latch = new LeaderLatch(zk, path);
     await latch.start();
     await work(await latch.awaitLeadership());
   },
-  LeaderSelector: (zk, path, options, work) => new LeaderSelector(zk, path, work, options).run(),
-  async job(zk, path, { lossPolicy }, work) {
+  LeaderSelector: (zk, path, work) => new LeaderSelector(zk, path, work).run(),
+  async job(zk, path, work) {
     const jobs = new JobQueue(zk, path);
     const stop = new AbortController();
     // The job fails each time, so that it stays for the next holder.
@@ -43,6 +40,11 @@ export const HOLDERS = {
       stop.abort();
       throw new Error("not done");
     };
-    await jobs.consume(handler, { lossPolicy, signal: stop.signal, crashesMax: 100, onFailure: () => "release" });
+    await jobs.consume(handler, { signal: stop.signal, crashesMax: 100, onFailure: () => "release" });
+  },
+  async share(zk, path, work) {
+    // All members want the one item, so the first to ask keeps it.
+    await using member = new SetPartitioner(zk, path, ["item"], { settleMs: 20, partition: (_, __, items) => items });
+    await work(await member.acquired());
   },
 } satisfies Record<string, Holder>;

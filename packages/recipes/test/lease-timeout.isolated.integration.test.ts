@@ -1,16 +1,14 @@
 /**
- * `lossPolicy: "timeout"` in virtual time, with the default session timeout of 30 s. With `FAULT_PAIRS` in the
+ * Leases in virtual time, with the default session timeout of 30 s. With `FAULT_PAIRS` in the
  * environment there are more seeds. `PROPERTY_SEED` chooses the first one.
  */
-import type { Client } from "@rookery/client";
+import { type Client, CoordinationError } from "@rookery/client";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type LossPolicy, Mutex, ReadWriteLock } from "../src/index.ts";
-import { Deferred } from "../src/support/deferred.ts";
+import { LeaderLatch, MultiLock, Mutex, ReadWriteLock } from "../src/index.ts";
 import { HOLDERS, type Holder } from "./lease-holders.ts";
 import { inVirtualTime, type Link, type VirtualWorld } from "./virtual-world.ts";
 import { untilAborted } from "./world.ts";
 
-const TIMEOUT = { lossPolicy: "timeout" } as const;
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const SEEDS = process.env.FAULT_PAIRS === undefined ? 24 : 400;
 const FOREVER_MS = 500_000;
@@ -32,10 +30,10 @@ function inScene(act: (scene: Scene) => Promise<void>, seed = 1): Promise<void> 
 }
 
 /** Resolves with the lease's signal, and never gives the lease up. */
-function hold(zk: Client, holder: Holder = HOLDERS.Mutex, lossPolicy: LossPolicy = "timeout"): Promise<AbortSignal> {
+function hold(zk: Client, holder: Holder = HOLDERS.Mutex): Promise<AbortSignal> {
   return new Promise((resolve, reject) => {
     const work = ({ signal }: { signal: AbortSignal }) => new Promise<void>(() => resolve(signal));
-    holder(zk, "/lock", { lossPolicy }, work).catch(reject);
+    holder(zk, "/lock", work).catch(reject);
   });
 }
 
@@ -93,7 +91,7 @@ describe("under one-way faults and with a busy event loop, a holder's signal is 
     inScene(async (scene) => {
       const [name, holder] = ROWS[seed % ROWS.length] as [string, Holder];
       const signal = await hold(scene.zk, holder);
-      const wasAborted = hold(scene.rival, holder, "connection").then(() => signal.aborted);
+      const wasAborted = hold(scene.rival, holder).then(() => signal.aborted);
       const busy = seed % 3 === 0 ? undefined : keepBusy(scene, wasAborted);
       await Promise.all([injectFaults(scene), busy]);
       expect(await wasAborted, name).toBe(true);
@@ -130,6 +128,15 @@ describe.each(ROWS)("the lease of a %s", (_, holder) => {
       expect(isTaken).not.toHaveBeenCalled();
     }));
 
+  // kills mutation: lease-leaves-early
+  it("a lease survives a server that falls silent", () =>
+    inScene(async ({ zk, link, sleep }) => {
+      const signal = await hold(zk, holder);
+      link.silence();
+      await sleep(60_000);
+      expect([signal.aborted, zk.stats.connections]).toEqual([false, 2]);
+    }));
+
   it("a lease ends 17 to 20 s into an outage, with CONNECTION_LOSS", () =>
     inScene(async ({ zk, link, sleep }) => {
       const signal = await hold(zk, holder);
@@ -156,25 +163,84 @@ describe.each(ROWS)("the lease of a %s", (_, holder) => {
     }));
 });
 
-// kills mutation: trust-needs-sync
-it("a server that answers pings and reads, but cannot reach its leader, confirms nothing", () =>
+/** Lets every transaction of the client end like this, and all other calls as usual. */
+function mockWrites(zk: Client, commit: () => Promise<never>): void {
+  vi.spyOn(Object.getPrototypeOf(zk.transaction()), "commit").mockImplementation(commit);
+}
+
+// kills mutation: trust-needs-write
+it("a server that answers pings, reads and syncs, but has no quorum, confirms nothing", () =>
   inScene(async ({ zk, sleep }) => {
     const signal = await hold(zk);
-    vi.spyOn(zk, "sync").mockReturnValue(new Promise(() => {}));
+    mockWrites(zk, () => new Promise(() => {}));
     await sleep(20_000);
     expect([zk.state, signal.aborted]).toEqual(["connected", true]);
   }));
 
-it("a reply of a read-only server confirms nothing", () =>
+it.each([
+  ["a read-only server confirms nothing", "NOT_READ_ONLY", true],
+  ["a server that has not executed the request confirms nothing", "THROTTLED", true],
+  ["a server with a full disk confirms the session", "SYSTEM_ERROR", false],
+] as const)("%s", (_, code, isLost) =>
   inScene(async ({ zk, sleep }) => {
     const signal = await hold(zk);
-    // The client moves while the request waits, as after `updateServers`.
-    const state = vi.spyOn(zk, "state", "get");
-    vi.spyOn(zk, "sync").mockImplementation(async () => {
-      state.mockReturnValueOnce("read-only");
-    });
+    mockWrites(zk, () => Promise.reject(new CoordinationError(code, "refused")));
     await sleep(20_000);
-    expect(signal.aborted).toBe(true);
+    expect(signal.aborted).toBe(isLost);
+  }),
+);
+
+it("a client without a lease waits for a server that is silent for half the timeout", () =>
+  inScene(async ({ zk, link }) => {
+    await new Mutex(zk, "/lock").withLock(() => {});
+    link.stall("replies", 15_000);
+    await zk.create("/slow");
+    expect(zk.stats.connections).toBe(1);
+  }));
+
+it("a holder needs no permission on the root", () =>
+  inScene(async ({ zk, sleep }) => {
+    const signal = await hold(zk);
+    await zk.setAcl("/", [{ perms: 16, scheme: "world", id: "anyone" }]);
+    await sleep(60_000);
+    expect(signal.aborted).toBe(false);
+  }));
+
+// kills mutation: lease-reads-clock
+it("a holder that wakes from a long pause finds its lease lost before any timer has run", () =>
+  inScene(async ({ zk, rival, block }) => {
+    const latch = new LeaderLatch(rival, "/leader");
+    await latch.start();
+    await latch.awaitLeadership();
+    const working = new MultiLock([new Mutex(zk, "/lock")]).withLock(() => {
+      block(21_000);
+      return latch.isLeader;
+    });
+    await expect(working).rejects.toMatchObject({ code: "LEASE_LOST", result: false });
+  }));
+
+it("a latch whose session outlives a long outage leads again with the same token", () =>
+  inScene(async ({ zk, link }) => {
+    const latch = new LeaderLatch(zk, "/leader");
+    const deposed = vi.fn();
+    latch.events.on("deposed", deposed);
+    await latch.start();
+    const first = await latch.awaitLeadership();
+    outage(link, 22_000);
+    await untilAborted(first.signal);
+    expect(deposed).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ code: "CONNECTION_LOSS" }));
+    expect((await latch.awaitLeadership()).token).toBe(first.token);
+  }));
+
+it("a lock that was lost in an outage stays taken until its release, if the session survives", () =>
+  inScene(async ({ zk, rival, link, sleep }) => {
+    const lease = await new Mutex(zk, "/lock").acquire();
+    outage(link, 22_000);
+    await sleep(60_000);
+    expect(lease.signal.reason).toMatchObject({ code: "CONNECTION_LOSS" });
+    expect(await new Mutex(rival, "/lock").tryAcquire()).toBeUndefined();
+    await lease.release();
+    await new Mutex(rival, "/lock").acquire();
   }));
 
 // kills mutation: trust-counts-sleep
@@ -202,7 +268,7 @@ it("a wall clock that is set back does not prolong a lease", () =>
 
 it("a waiter that gets the lock after a long wait begins with a fresh confirmation", () =>
   inScene(async ({ zk, rival, link, sleep }) => {
-    await new Mutex(zk, "/lock", TIMEOUT).withLock(() => {});
+    await new Mutex(zk, "/lock").withLock(() => {});
     const first = await new Mutex(rival, "/lock").acquire();
     const waiting = hold(zk);
     await sleep(19_000);
@@ -212,26 +278,19 @@ it("a waiter that gets the lock after a long wait begins with a fresh confirmati
     expect(await msUntilAborted(signal)).toBeGreaterThan(19_900);
   }));
 
-it("a downgraded lease and a re-entrant one keep the policy", () =>
+it("a downgraded lease follows the same rule", () =>
   inScene(async ({ zk, link, sleep }) => {
-    const entered = new Deferred<AbortSignal>();
-    const mutex = new Mutex(zk, "/nested", { ...TIMEOUT, reentrant: true });
-    void mutex.withLock(async () => {
-      entered.resolve((await mutex.acquire()).signal);
-      await new Promise(() => {});
-    });
-    const reader = await (await new ReadWriteLock(zk, "/table", TIMEOUT).write.acquire()).downgrade();
-    const signals = [reader.signal, await entered.promise];
+    const reader = await (await new ReadWriteLock(zk, "/table").write.acquire()).downgrade();
     outage(link, FOREVER_MS);
     await sleep(10_000);
-    expect(signals.map(({ aborted }) => aborted)).toEqual([false, false]);
+    expect(reader.signal.aborted).toBe(false);
     await sleep(10_000);
-    expect(signals.map(({ aborted }) => aborted)).toEqual([true, true]);
+    expect(reader.signal.aborted).toBe(true);
   }));
 
 it("all leases of a client share ten requests per timeout, and none is sent without a lease", () =>
   inScene(async ({ zk, sleep }) => {
-    const locks = Array.from({ length: 50 }, (_, at) => new Mutex(zk.namespace("/"), `/lock-${at}`, TIMEOUT));
+    const locks = Array.from({ length: 50 }, (_, at) => new Mutex(zk.namespace("/"), `/lock-${at}`));
     const leases = await Promise.all(locks.map((lock) => lock.acquire()));
     const before = zk.stats.callsSent;
     await sleep(31_000);

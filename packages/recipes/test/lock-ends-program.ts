@@ -19,26 +19,26 @@ function note<T extends object>(object: T): T {
   return object;
 }
 
-type Job = (work: (lease: Lease) => void, options: { reentrant: boolean }) => Promise<unknown>;
+type Job = (work: (lease: Lease) => void) => Promise<unknown>;
 
 const JOBS: Record<string, Job> = {
-  mutex: (work, options) => note(new Mutex(zk, "/mutex", options)).withLock(work, limits),
-  key: (work, options) => note(new Locks(zk, "/keys", options)).withLock("a", work, limits),
-  reader: (work, options) => note(new ReadWriteLock(zk, "/rw", options).read).withLock(work, limits),
-  writer: (work, options) => note(new ReadWriteLock(zk, "/rw", options).write).withLock(work, limits),
-  downgrade: (work, options) =>
-    note(new ReadWriteLock(zk, "/rw", options)).write.withLock(async (lease) => {
+  mutex: (work) => note(new Mutex(zk, "/mutex")).withLock(work, limits),
+  key: (work) => note(new Locks(zk, "/keys")).withLock("a", work, limits),
+  reader: (work) => note(new ReadWriteLock(zk, "/rw").read).withLock(work, limits),
+  writer: (work) => note(new ReadWriteLock(zk, "/rw").write).withLock(work, limits),
+  downgrade: (work) =>
+    note(new ReadWriteLock(zk, "/rw")).write.withLock(async (lease) => {
       await using reader = await note(lease).downgrade();
       work(reader);
     }, limits),
   semaphore: (work) => note(new Semaphore(zk, "/semaphore", { limit: 1 })).withLock(work, limits),
-  MultiLock(work, options) {
-    const locks = [new Mutex(zk, "/mutex", options), new Locks(zk, "/keys", options).get("a")];
+  MultiLock(work) {
+    const locks = [new Mutex(zk, "/mutex"), new Locks(zk, "/keys").get("a")];
     return note(new MultiLock(locks.map(note))).withLock(work, limits);
   },
 };
 
-function repeat(job: Job, reentrant: boolean): Promise<void> {
+function repeat(job: Job): Promise<void> {
   return new Promise((resolve, reject) => {
     const run = (left: number) => {
       const work = (lease: Lease) => {
@@ -46,7 +46,7 @@ function repeat(job: Job, reentrant: boolean): Promise<void> {
         setInterval(noop, 600_000).unref();
         running.then(() => (left > 1 ? run(left - 1) : resolve()), reject);
       };
-      const running = job(work, { reentrant });
+      const running = job(work);
     };
     run(RUNS);
   });
@@ -55,7 +55,7 @@ function repeat(job: Job, reentrant: boolean): Promise<void> {
 const alive: Record<string, number> = {};
 for (const [name, job] of Object.entries(JOBS)) {
   seen = [];
-  for (const reentrant of [false, true]) await repeat(job, reentrant);
+  await repeat(job);
   await zk.sync("/");
   await nextIteration();
   globalThis.gc?.();

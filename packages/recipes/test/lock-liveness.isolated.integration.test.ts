@@ -3,7 +3,7 @@
  * and more numbers of clients. `PROPERTY_SEED` chooses the seed.
  */
 import type { Client } from "@rookery/client";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { LeaderLatch, LeaderSelector, Locks, MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
 import { lookUpAfterMs } from "../src/support/waiter-load-shedding.ts";
 import { bestRate, checkTidying, checkWinners, type Kind, offer, times } from "./lock-liveness.ts";
@@ -228,9 +228,11 @@ describe("one slow holder", () => {
     expect(await earlyFailures(KINDS.mutex.lock, 1, 3, 140)).toEqual([]);
   });
 
-  // kills mutation: overload-not-next
-  it("the timeout of a semaphore's next caller makes nobody give up early", async () => {
-    expect(await earlyFailures((zk, path) => new Semaphore(zk, path, { limit: 1 }), 1, 1, 2)).toEqual([]);
+  // kills mutation: overload-not-leases
+  it("a slow holder of a semaphore makes nobody give up early", async () => {
+    const lock = (zk: Client, path: string) => new Semaphore(zk, path, { limit: 1 });
+    expect(await earlyFailures(lock, 1, 1, 2)).toEqual([]);
+    expect(await earlyFailures(lock, 4, 3)).toEqual([]);
   });
 });
 
@@ -256,6 +258,26 @@ describe("the round trips of an uncontended lock on a new key, with its release"
     }),
   );
 });
+
+it("a semaphore with free leases serves a queue of many clients at three round trips a caller", () =>
+  inVirtualTime(SEED, async ({ client }) => {
+    const clients = await Promise.all(times(20, () => client(100, 0)));
+    const granted = (zk: Client) => new Semaphore(zk, "/s", { limit: 50 }).withLock(() => performance.now());
+    await granted(clients[0] as Client);
+    const grants = await Promise.all(clients.map(granted));
+    expect(Math.round((Math.max(...grants) - Math.min(...grants)) / 100)).toBe(3 * (clients.length - 1));
+  }));
+
+// kills mutation: semaphore-counts-own
+it("a semaphore grants no lease because of a count that came before its create", () =>
+  inVirtualTime(SEED, async ({ client, sleep }) => {
+    const zk = await client(10, 0);
+    const semaphore = new Semaphore(zk, "/s", { limit: 1 });
+    await semaphore.acquire();
+    const create = zk.create.bind(zk);
+    vi.spyOn(zk, "create").mockImplementation((...args) => sleep(1).then(() => create(...args)));
+    expect(await semaphore.tryAcquire()).toBeUndefined();
+  }));
 
 it("a handover of a mutex takes two round trips, also in a long queue of many clients", () =>
   inVirtualTime(SEED, async ({ client, sleep }) => {

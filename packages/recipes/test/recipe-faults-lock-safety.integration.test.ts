@@ -9,7 +9,7 @@ import { type Client, connect, isCoordinationError } from "@rookery/client";
 import { startTestEnsemble, startTestGate, type TestEnsemble, type TestGate } from "@rookery/server/testing";
 import { Chance } from "@rookery/testkit/chance";
 import { expect, it, onTestFinished } from "vitest";
-import { type Lease, type Lock, Locks, type LossPolicy, Mutex, ReadWriteLock } from "../src/index.ts";
+import { type Lease, type Lock, Locks, Mutex, ReadWriteLock } from "../src/index.ts";
 import { ifExists } from "../src/support/calls.ts";
 import { breakOneWay } from "./faults.ts";
 import { canRestart, OPCODE, untilAborted } from "./world.ts";
@@ -20,26 +20,25 @@ const EXISTS = 3;
 const CREATE_CONTAINER = 19;
 const OPCODES = [CREATE_CONTAINER, OPCODE.create, EXISTS, OPCODE.getData, OPCODE.delete, OPCODE.multi];
 
-/** Leases that survive a break are tested with sessions that really expire, which must be short. */
-const SESSION_MS = { connection: 40_000, timeout: 1500 };
+/** Sessions really expire here, so they must be short. */
+const SESSION_MS = 1500;
 
 /** A client, with a gate of its own in front of each server. */
 interface Process {
   readonly client: Client;
   readonly gates: readonly TestGate[];
-  readonly lossPolicy: LossPolicy;
 }
 
-it.runIf(canRestart).each(["connection", "timeout"] as const)(
-  "locks on three servers have no second holder and no late grant under faults, and keys leave no znode (%s)",
+it.runIf(canRestart)(
+  "locks on three servers have no second holder and no late grant under faults, and keys leave no znode",
   { timeout: 900_000 },
-  async (lossPolicy) => {
+  async () => {
     await using ensemble = await startTestEnsemble({ servers: 3, containerCheckIntervalMs: 200 });
     const open = async (): Promise<Process> => {
       const gates = await Promise.all(ensemble.servers.map(({ port }) => startTestGate({ server: port })));
       onTestFinished(async () => void (await Promise.all(gates.map((gate) => gate.stop()))));
       const servers = gates.map(({ connectString }) => connectString);
-      return { client: await connect(servers, { sessionTimeoutMs: SESSION_MS[lossPolicy] }), gates, lossPolicy };
+      return { client: await connect(servers, { sessionTimeoutMs: SESSION_MS }), gates };
     };
     const processes = await Promise.all([open(), open(), open(), open()]);
     const clients = processes.map(({ client }) => client);
@@ -70,13 +69,13 @@ it.runIf(canRestart).each(["connection", "timeout"] as const)(
   },
 );
 
-async function call({ client, lossPolicy }: Process, chance: Chance, resources: Resources): Promise<void> {
+async function call({ client }: Process, chance: Chance, resources: Resources): Promise<void> {
   const shared = `${chance.below(3)}`;
   const lock = chance.one<Lock>([
-    new Mutex(client, `/shared/${shared}`, { lossPolicy }),
-    new ReadWriteLock(client, `/shared/${shared}`, { lossPolicy }).write,
-    new Locks(client, "/shared", { lossPolicy }).get(shared),
-    new Locks(client, "/keys", { lossPolicy }).get(`${chance.below(1e9)}`),
+    new Mutex(client, `/shared/${shared}`),
+    new ReadWriteLock(client, `/shared/${shared}`).write,
+    new Locks(client, "/shared").get(shared),
+    new Locks(client, "/keys").get(`${chance.below(1e9)}`),
   ]);
   const timeoutMs = chance.one([3, 30, 120_000]);
   const acquiring = lock[chance.one(["acquire", "acquire", "tryAcquire"] as const)]({ timeoutMs });
@@ -121,8 +120,8 @@ class Resources {
 }
 
 /** Takes a lock, and never releases it before another client has got it: a link fails until the session expires. */
-async function outlastSession({ client, gates, lossPolicy }: Process, chance: Chance, resources: Resources) {
-  const mutex = new Mutex(client, `/shared/${chance.below(3)}`, { lossPolicy });
+async function outlastSession({ client, gates }: Process, chance: Chance, resources: Resources) {
+  const mutex = new Mutex(client, `/shared/${chance.below(3)}`);
   const lease = await mutex.acquire();
   resources.onGrant(mutex.path, lease);
   const way = chance.one(["requests", "replies"] as const);
@@ -142,22 +141,12 @@ async function outlastSession({ client, gates, lossPolicy }: Process, chance: Ch
 }
 
 async function inject(ensemble: TestEnsemble, victim: Process, chance: Chance, resources: Resources): Promise<void> {
-  const { client, lossPolicy } = victim;
   const { servers } = ensemble;
   const server = chance.one(servers);
   const restart = async (target: typeof server) => {
     await target.kill();
     await sleep(chance.between(0, 100));
     await target.start();
-  };
-  // As with a real expiry, the client has lost its connection first.
-  const expire = async () => {
-    for (const each of servers) each.refuseConnections(true);
-    await Promise.all(servers.map((each) => each.dropConnections()));
-    await expect.poll(() => client.state, { interval: 1 }).not.toBe("connected");
-    // The session may have ended already.
-    await server.expireSession(client.sessionId).catch(() => {});
-    for (const each of servers) each.refuseConnections(false);
   };
   const loseReply = () => void server.loseNextReply({ opcode: chance.one(OPCODES) }).catch(() => {});
   await chance.one<() => unknown>([
@@ -168,7 +157,6 @@ async function inject(ensemble: TestEnsemble, victim: Process, chance: Chance, r
     () => server.delayReplies(chance.below(5)),
     loseReply,
     loseReply,
-    // Nobody can notice in time that somebody else has ended the session, unless each break counts as a loss.
-    lossPolicy === "connection" ? expire : () => outlastSession(victim, chance, resources),
+    () => outlastSession(victim, chance, resources),
   ])();
 }

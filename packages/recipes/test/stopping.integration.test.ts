@@ -108,19 +108,12 @@ const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Sto
     const lease = await new Mutex(zk, path).acquire();
     return () => lease[Symbol.asyncDispose]();
   },
-  async "a lock that is re-entrant"(zk, path) {
-    const lease = await new Mutex(zk, path, { reentrant: true }).acquire();
-    return () => lease.release();
-  },
   async "several locks"(zk, path) {
     const lease = await new MultiLock([new Mutex(zk, `${path}/a`), new Mutex(zk, `${path}/b`)]).acquire();
     return () => lease[Symbol.asyncDispose]();
   },
   async "work under a lock"(zk, path) {
     return underLock((work) => new Mutex(zk, path).withLock(work));
-  },
-  async "work under a re-entrant lock"(zk, path) {
-    return underLock((work) => new Mutex(zk, path, { reentrant: true }).withLock(work));
   },
   async "work under a writer's lock"(zk, path) {
     return underLock((work) => new ReadWriteLock(zk, path).write.withLock(work));

@@ -61,7 +61,7 @@ export function usesOf(
     Locks: (path, own) => new recipes.Locks(zk, path).withLock(own, noop, limits),
     Log: (path) => new recipes.Log(zk, path, text).append("a", limits),
     MultiLock: (path) => new recipes.MultiLock([new recipes.Mutex(zk, path)]).withLock(noop, limits),
-    Mutex: (_, own) => new recipes.Mutex(zk, own, { reentrant: true }).withLock(noop, limits),
+    Mutex: (_, own) => new recipes.Mutex(zk, own).withLock(noop, limits),
     NodeCache: (_, own) => closing(new recipes.NodeCache(zk, own), (cache) => cache.ready(limits)),
     Party: (path) => closing(new recipes.Party(zk, path, "a"), (party) => party.join(limits)),
     PersistentNode: (_, own) => closing(new recipes.PersistentNode(zk, own), (node) => node.ready(limits)),
@@ -74,7 +74,7 @@ export function usesOf(
       const queue = new recipes.Queue(zk, path, text);
       return consumeOne(queue, queue.offer("a", limits));
     },
-    ReadWriteLock: (path) => new recipes.ReadWriteLock(zk, path, { reentrant: true }).write.withLock(noop, limits),
+    ReadWriteLock: (path) => new recipes.ReadWriteLock(zk, path).write.withLock(noop, limits),
     Semaphore: (path) => new recipes.Semaphore(zk, path, { limit: 1 }).withLock(noop, limits),
     ServiceDiscovery: (path) =>
       closing(new recipes.ServiceDiscovery(zk, path), async (discovery) => {

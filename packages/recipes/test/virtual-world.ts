@@ -25,6 +25,8 @@ export interface Link {
   stall(way: Way, ms: number): void;
   /** From now on, everything in this direction takes so much longer. */
   delay(way: Way, ms: number): void;
+  /** The present connection carries nothing more, as when its server has lost power. New connections work. */
+  silence(): void;
   /** Breaks the connection. The client notices that at once. */
   reset(): void;
   /**
@@ -126,6 +128,9 @@ export async function inVirtualTime<T>(
           delay(way, ms) {
             link.delayMs[way] = ms;
           },
+          silence() {
+            link.socket?.emit("silence");
+          },
           reset() {
             link.socket?.emit("close");
           },
@@ -175,9 +180,11 @@ function replaceAll(replacements: readonly (readonly [object, string, unknown])[
 
 /** The client's socket of a connection to `member`. Each direction keeps its order. */
 function dial(member: Member, clock: Clock, port: number, link: LinkState): EventEmitter {
+  let isSilent = false;
   const direction = (way: Way) => {
     let lastMs = 0;
     return (arrive: () => void) => {
+      if (isSilent) return;
       lastMs = Math.max(lastMs, clock.now + link.latencyMs() + link.delayMs[way], link.stalledUntilMs[way]);
       clock.at(lastMs, () => {
         if (way === "replies" && clock.now < link.busyUntilMs) {
@@ -235,7 +242,9 @@ function dial(member: Member, clock: Clock, port: number, link: LinkState): Even
     ref() {},
     unref() {},
   });
-  link.socket = socket;
+  link.socket = socket.once("silence", () => {
+    isSilent = true;
+  });
   toClient(() => socket.emit("connect"));
   return socket;
 }

@@ -16,16 +16,13 @@ async function main(): Promise<void> {
   const warnings: string[] = [];
   process.on("warning", ({ message }) => warnings.push(message));
   const withOrder = <T>(act: (lease: { path: string }) => Promise<T>) =>
-    new Locks(zk, "/orders", { reentrant: true }).withLock("a/b", act, limits);
+    new Locks(zk, "/orders").withLock("a/b", act, limits);
 
   let holders = 0;
   const caller = () =>
-    withOrder(async ({ path }) => {
+    withOrder(async () => {
       assert.equal(++holders, 1);
       await zk.sync();
-      const inner = () => withOrder(async (lease) => lease.path);
-      assert.equal(await withOrder(inner), path);
-      assert.equal(await new Promise((resolve) => setTimeout(() => resolve(inner()))), path);
       holders--;
     });
   await Promise.all([caller(), caller(), caller()]);

@@ -98,21 +98,15 @@ const check: typeof checkOne = async (what, act) => {
   checks.push(checkOne(what, act));
 };
 
-void check("Mutex, re-entrant or not, contenders, revocation", async () => {
-  const options: MutexOptions = { reentrant: true, acl, id: "me", lossPolicy: "session" };
+void check("Mutex, contenders, revocation", async () => {
+  const options: MutexOptions = { acl, id: "me" };
   const mutex = new Mutex(zk, "/mutex", options);
   const lease: LockLease = await mutex.acquire(wait);
   equal(
     [typeof lease.token, lease.signal.aborted, lease.revocation.aborted, lease.path.startsWith("/mutex/")],
     ["bigint", false, false, true],
   );
-  const inner = new Mutex(zk, "/mutex-again", { reentrant: true });
-  equal(
-    await inner.withLock(() => inner.withLock(({ path }) => path.startsWith("/mutex-again/"), wait), wait),
-    true,
-    "a re-entrant mutex inside itself",
-  );
-  const rival = new Mutex(other, "/mutex", { lossPolicy: "connection" });
+  const rival = new Mutex(other, "/mutex");
   equal(await rival.tryAcquire(wait), undefined);
   const [holder]: readonly Contender[] = await rival.contenders(wait);
   has(holder, { id: "me", path: lease.path, session: zk.sessionId, token: lease.token });
@@ -140,7 +134,7 @@ void check("a lock that is given up: TIMEOUT and ABORTED", async () => {
 });
 
 void check("ReadWriteLock, downgrade", async () => {
-  const lock = new ReadWriteLock(zk, "/rw", { acl, id: "w", lossPolicy: "connection" });
+  const lock = new ReadWriteLock(zk, "/rw", { acl, id: "w" });
   ok(lock.read instanceof ReadLock && lock.write instanceof WriteLock, "its two sides");
   const write = await lock.write.acquire(wait);
   const rival = new ReadWriteLock(other, "/rw");
@@ -152,7 +146,7 @@ void check("ReadWriteLock, downgrade", async () => {
 });
 
 void check("Semaphore, its limit a number or shared; MultiLock", async () => {
-  const options: SemaphoreOptions = { limit: 2, acl, id: "s", lossPolicy: "connection" };
+  const options: SemaphoreOptions = { limit: 2, acl, id: "s" };
   const semaphore = new Semaphore(zk, "/semaphore", options);
   const [one, two] = await semaphore.acquireMany(2, wait);
   equal(
@@ -182,7 +176,7 @@ void check("Semaphore, its limit a number or shared; MultiLock", async () => {
 });
 
 void check("LeaderLatch", async () => {
-  const options: LeaderLatchOptions = { id: "a", closeMode: "notify", lossPolicy: "connection", acl };
+  const options: LeaderLatchOptions = { id: "a", acl };
   const latch = new LeaderLatch(zk, "/latch", options);
   const events: string[] = [];
   latch.events.on("elected", (lease) => events.push(`elected ${typeof lease.token}`));
@@ -195,7 +189,7 @@ void check("LeaderLatch", async () => {
   await next.start();
   has(await next.leader(wait), { id: "a", isLeader: true });
   await until(async () => (await next.participants(wait)).length === 2, "two participants");
-  await latch.close({ ...wait, mode: "notify" });
+  await latch.close(wait);
   await next.awaitLeadership(wait);
   equal(events, ["elected bigint", `deposed ${events[1]?.split(" ")[1]}`]);
   for await (const current of next.changes()) {
@@ -207,7 +201,7 @@ void check("LeaderLatch", async () => {
 
 void check("LeaderSelector", async () => {
   const led: string[] = [];
-  const options: LeaderSelectorOptions = { autoRequeue: true, id: "a", lossPolicy: "session", acl };
+  const options: LeaderSelectorOptions = { autoRequeue: true, id: "a", acl };
   const selector = new LeaderSelector(
     zk,
     "/selector",
@@ -290,7 +284,6 @@ void check("consume of each queue", async () => {
   const options: ConsumeOptions = {
     concurrency: 2,
     failurePauseMs: 1,
-    lossPolicy: "connection",
     signal: end.signal,
     onFailure: (_error, { path }) => (path.startsWith("/w/q") ? "delete" : "requeue"),
   };

@@ -35,12 +35,6 @@ export interface AgentOptions {
 
 /** The interval between checks of the database, and before a retry, in milliseconds. */
 const POLL_MS = 250;
-/**
- * How long a primary continues without a connection, as a fraction of the session timeout. The client notices silence
- * after two thirds.
- */
-const GRACE = 1 / 6;
-
 /** Runs until the signal is aborted; then the database is stopped and the session closed. */
 export async function runAgent(options: AgentOptions): Promise<void> {
   const { client, root, id, database, out, signal } = options;
@@ -124,7 +118,7 @@ class Agent {
   private async standForElection(cache: NodeCache): Promise<Lease> {
     const { client, id, signal, out } = this;
     const paths = pathsBelow(this.root);
-    const mutex = new Mutex(client, paths.lock, { id, lossPolicy: "session" });
+    const mutex = new Mutex(client, paths.lock, { id });
     const known = () => (cache.node?.data === undefined ? undefined : decodeState(cache.node.data));
     for (;;) {
       signal.throwIfAborted();
@@ -182,8 +176,7 @@ class Agent {
   /** Runs as the primary until the lease is lost or the database fails. @throws The reason. */
   private async lead(lease: Lease, register: (epoch: number) => Promise<void>): Promise<never> {
     const { client, id, database, out } = this;
-    using watchdog = new Watchdog(client, lease, this.signal);
-    const { signal } = watchdog;
+    const signal = AbortSignal.any([lease.signal, this.signal]);
     let { state, version } = await readState(client, pathsBelow(this.root).state, signal);
     const write = async (next: ClusterState) => {
       version = await this.writeState(lease, next, version, signal);
@@ -241,33 +234,4 @@ class Agent {
       return this.writeState(lease, next, found.version, signal);
     }
   }
-}
-
-/**
- * Aborts when leading must end: the lease is lost, the node is to stop, or the servers were out of reach for too long.
- */
-class Watchdog implements Disposable {
-  readonly signal: AbortSignal;
-  private readonly client: Client;
-  private readonly late = new AbortController();
-  private timer: NodeJS.Timeout | undefined;
-
-  constructor(client: Client, lease: Lease, ended: AbortSignal) {
-    this.client = client;
-    this.signal = AbortSignal.any([lease.signal, ended, this.late.signal]);
-    client.events.on("state", this.onState);
-    this.onState();
-  }
-
-  [Symbol.dispose](): void {
-    clearTimeout(this.timer);
-    this.client.events.off("state", this.onState);
-  }
-
-  private readonly onState = (): void => {
-    clearTimeout(this.timer);
-    if (this.client.state === "connected") return;
-    const text = "the servers are unreachable, and the session may expire";
-    this.timer = setTimeout(() => this.late.abort(new Error(text)), this.client.sessionTimeoutMs * GRACE);
-  };
 }

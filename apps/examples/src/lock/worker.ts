@@ -28,7 +28,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const mutex = new Mutex(client, PATH, { id: name });
   let { stallMs } = options;
   for (let written = 0; written < invoices; ) {
-    await mutex.withLock(
+    const working = mutex.withLock(
       async (lease) => {
         out(`${name} has the lock, token ${lease.token}.`);
         try {
@@ -48,6 +48,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       },
       { signal },
     );
+    // The book has accepted or rejected each write by its token, so a lost lock leaves nothing to undo.
+    await working.catch((error) => isCoordinationError(error, "LEASE_LOST") || Promise.reject(error));
   }
 }
 
@@ -65,13 +67,12 @@ async function writeInvoice(lease: Lease, options: WorkerOptions): Promise<numbe
   const { name, book, workMs, stallMs, signal, out } = options;
   const { number } = await ask(`${book}/last`, lease.token);
   await sleep(workMs, undefined, { signal: AbortSignal.any([signal, lease.signal]) });
+  // The first safeguard. It cannot see a pause that follows it, and the fencing token is then the second.
+  lease.signal.throwIfAborted();
   if (stallMs > 0) {
     out(`${name} pauses for ${stallMs} ms.`);
     blockEventLoop(stallMs);
   }
-  // The first safeguard. After a pause the process may not have noticed the loss yet; the fencing token is then the
-  // second.
-  lease.signal.throwIfAborted();
   const invoice = { number: number + 1, by: name };
   await ask(`${book}/invoices`, lease.token, { method: "POST", body: JSON.stringify(invoice) });
   return invoice.number;

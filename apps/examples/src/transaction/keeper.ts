@@ -1,5 +1,5 @@
 /** Keeps an account, and takes part in the transfers that name it. */
-import { Mutex, type ParticipantTransaction, TransactionParticipant } from "@rookery/recipes";
+import { LeaseLostError, Mutex, type ParticipantTransaction, TransactionParticipant } from "@rookery/recipes";
 import { aborted, messageOf, openClient, type ProgramContext } from "../support/program.ts";
 import { Account } from "./account.ts";
 import { decodeTransfer, PATH } from "./transfer.ts";
@@ -38,7 +38,8 @@ export async function keepAccount(options: KeeperOptions): Promise<void> {
         { signal },
       )
       .catch((error) => {
-        // The lock was lost while the participant began: the next iteration starts over.
+        // After a lost lock, also while the participant began, the next iteration starts over.
+        if (error instanceof LeaseLostError) return;
         if (signal.aborted || error?.name !== "AbortError") throw error;
       });
 }

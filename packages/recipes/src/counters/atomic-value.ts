@@ -7,6 +7,7 @@ import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/ca
 import { badArgument, CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { type AnyTransaction, onceWriter } from "../support/exactly-once-write.ts";
+import { LeaseLostError } from "../support/lease.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
 import { readInOrder, runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
@@ -197,7 +198,7 @@ export class AtomicValue<T = Buffer> {
         if (updated !== undefined) return updated;
         await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(tries, 10), PAUSE_MS_MAX), signal);
       }
-      return this.mutex.withLock(
+      const locked = this.mutex.withLock(
         async () => {
           // The lock excludes only other callers that have used up their optimistic tries. The version check keeps each
           // change correct without it.
@@ -211,6 +212,7 @@ export class AtomicValue<T = Buffer> {
         },
         { signal },
       );
+      return locked.catch((error) => (error instanceof LeaseLostError ? error.result : Promise.reject(error)));
     });
   }
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
+import { OPCODE, startWorld, type World } from "../../test/world.ts";
 import type { Lease } from "../support/lease.ts";
 import { LeaderLatch, type LeaderLatchOptions } from "./leader-latch.ts";
 
@@ -56,37 +56,29 @@ describe("a leader latch", () => {
     expect((await (await world.client()).get(lease.path)).data.toString()).toBe("me");
   });
 
-  it("a leader latch reports its own close or not, depending on closeMode", async () => {
+  it("a leader that closes its latch is deposed before the call returns", async () => {
     const a = await latch("a");
-    const b = await latch("b", { closeMode: "notify" });
-    const told = [listenTo(a), listenTo(b)];
-    for (const each of [a, b]) {
-      await each.start();
-      await each.awaitLeadership();
-      await each.close();
-    }
-    expect(told).toEqual([["elected"], ["elected", "deposed: CLOSED"]]);
-    const c = await latch("c");
-    const eventsOfC = listenTo(c);
-    await c.start();
-    await c.awaitLeadership();
-    await c.close({ mode: "notify" });
-    expect(eventsOfC).toEqual(["elected", "deposed: CLOSED"]);
+    const told = listenTo(a);
+    await a.start();
+    await a.awaitLeadership();
+    const closed = a.close();
+    expect(told).toEqual(["elected", "deposed: CLOSED"]);
+    await closed;
     await world.expectNothingLeft(PATH);
   });
 
   it("a leader latch yields its changes to an iterator, which ends when it is closed", async () => {
     const client = await world.client();
-    const one = new LeaderLatch(client, PATH, { closeMode: "notify" });
+    const one = new LeaderLatch(client, PATH);
     await one.start();
     const seen: (Lease | undefined)[] = [];
     for await (const lease of one.changes()) {
       seen.push(lease);
-      if (seen.length === 1) await world.server.dropConnections({ session: client.sessionId });
+      if (seen.length === 1) await lease?.release();
       if (seen.length === 3) void one.close();
     }
     expect(seen.map((lease) => lease !== undefined)).toEqual([true, false, true, false]);
-    expect(seen[2]?.token).toBe(seen[0]?.token);
+    expect(seen[2]?.token).toBeGreaterThan(seen[0]?.token as bigint);
     await world.expectNothingLeft(PATH);
   });
 
@@ -107,30 +99,9 @@ describe("a leader latch", () => {
     await one.close();
   });
 
-  it("a leader latch stops leading when the connection breaks, and resumes with the same token if the session survives", async () => {
+  it("a leader latch keeps leading through a broken connection", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH);
-    const told = listenTo(one);
-    const other = await latch("other");
-    await one.start();
-    const first = await one.awaitLeadership();
-    await other.start();
-    await world.server.dropConnections({ session: client.sessionId });
-    await untilAborted(first.signal);
-    expect(one.isLeader).toBe(false);
-    const again = await one.awaitLeadership({ timeoutMs: 20_000 });
-    expect(again).not.toBe(first);
-    expect(again.token).toBe(first.token);
-    expect(told).toEqual(["elected", "deposed: CONNECTION_LOSS", "elected"]);
-    expect(other.isLeader).toBe(false);
-    await one.close();
-    await other.close();
-    await world.expectNothingLeft(PATH);
-  });
-
-  it("a leader latch keeps leading through a broken connection under the policy `session`", async () => {
-    const client = await world.client();
-    const one = new LeaderLatch(client, PATH, { lossPolicy: "session" });
     await one.start();
     const lease = await one.awaitLeadership();
     await world.server.dropConnections({ session: client.sessionId });
@@ -239,7 +210,7 @@ describe("a leader latch", () => {
     const client = await world.client();
     const refused = (act: () => unknown) => expect(act).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
     refused(() => new LeaderLatch(client, "x"));
-    refused(() => new LeaderLatch(client, PATH, { closeMode: "loud" as never }));
+    refused(() => new LeaderLatch(client, PATH, { id: 7 as never }));
   });
 
   it("a leader latch leaves nothing behind when it is closed while it queues again", async () => {

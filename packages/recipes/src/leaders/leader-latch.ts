@@ -1,46 +1,33 @@
 /** Leadership that is held until the latch is closed. */
 
 import type { EventEmitter } from "node:events";
-import { type Client, CoordinationError, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { type Client, CoordinationError, checkOptions, type OptionRules } from "@rookery/client";
 import { captureContext, detached, type InContext } from "../support/async-context.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
-import {
-  type CheckedContender,
-  CONTENDER_RULES,
-  type ContenderOptions,
-  contenderOptions,
-} from "../support/contender-options.ts";
+import { CONTENDER_RULES, type ContenderOptions, contenderOptions, onlyValue } from "../support/contender-options.ts";
 import { limitNamingHolder } from "../support/contenders.ts";
 import { Place } from "../support/create-sequencer.ts";
 import { checkDeadline } from "../support/deadline.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
-import { Hold } from "../support/lock-lease.ts";
+import { type Hold, holdOf } from "../support/lock-lease.ts";
 import { problemsTo, throwLater, warn } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
+import { Patience } from "../support/waiter-load-shedding.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 import { proclaim } from "./proclaim.ts";
 import { ShortTerms } from "./reelection-backoff.ts";
 
-/**
- * Whether a leader is notified when it closes the latch itself. `silent` does not notify it. `notify` does, as for any
- * other end of leadership.
- */
-export type CloseMode = "silent" | "notify";
-
-export interface LeaderLatchOptions extends ContenderOptions {
-  /** Default `silent`. */
-  readonly closeMode?: CloseMode | undefined;
-}
+export type LeaderLatchOptions = ContenderOptions;
 
 export interface LeaderLatchEvents extends ProblemEvents {
   /** This participant leads from now on, for as long as the lease can be relied on. */
   elected: [lease: Lease];
-  /** This participant does not lead any more. The event has the reason of the lease's signal. */
+  /** This participant does not lead any more, also after its own `close`. It has the reason of the lease's signal. */
   deposed: [reason: CoordinationError];
   /**
    * This participant has left the election because `start` has failed or the client has ended. `start` or
@@ -49,8 +36,11 @@ export interface LeaderLatchEvents extends ProblemEvents {
   failed: [error: unknown];
 }
 
-const CLOSE_MODE = rules.oneOf("silent", "notify");
-const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, closeMode: CLOSE_MODE };
+const CLOSE_MODE = onlyValue("notify", "A leader that closes its latch always gets the event deposed");
+const LATCH_RULES: OptionRules<LeaderLatchOptions & { closeMode: never }> = {
+  ...CONTENDER_RULES,
+  closeMode: CLOSE_MODE,
+};
 
 /**
  * Takes part in an election from `start` to `close`. The participant that has waited longest leads.
@@ -62,9 +52,8 @@ const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, close
  * ```
  *
  * - **Fair.** Participants lead in the order in which they started. The end of a leadership wakes one participant.
- * - **A connection breaks:** with `lossPolicy: "connection"`, leadership ends here at once. If the session outlives the
- *   break, leadership begins again with the same token, since nobody else led meanwhile. With `"timeout"`, leadership
- *   goes on while the client reconnects, and ends only if that takes too long: see {@link LossPolicy}.
+ * - **A connection breaks:** leadership goes on while the client reconnects. If that takes too long, it ends before
+ *   anybody else can lead. If the session outlives the outage all the same, it begins again with the same token.
  * - **The session expires:** leadership ends, and the latch queues again at the end.
  * - **A server refuses a request**, as with a full disk: the latch reports a `problem`, and queues again after a
  *   backoff.
@@ -83,8 +72,6 @@ export class LeaderLatch implements AsyncDisposable {
     problem: true,
   });
   private readonly client: Client;
-  private readonly options: CheckedContender;
-  private readonly closeMode: CloseMode;
   private readonly queue: Queue;
   private readonly leftovers: Leftovers;
   private readonly closing = new AbortController();
@@ -97,7 +84,6 @@ export class LeaderLatch implements AsyncDisposable {
   private running: Promise<void> | undefined;
   /** The listeners of `elected` and `failed` run in the async context of `start`. */
   private inStarterContext: InContext = detached;
-  private isSilent = false;
   /** The error that ended the latch; undefined if it was closed. */
   private failure: { readonly error: unknown } | undefined;
   /** Aborted at the next change, and then replaced. */
@@ -107,10 +93,7 @@ export class LeaderLatch implements AsyncDisposable {
     checkRecipe("LeaderLatch", client, path, options, LATCH_RULES);
     this.client = client;
     this.path = path;
-    this.options = contenderOptions(options);
-    const { closeMode = "silent" } = options;
-    this.closeMode = closeMode;
-    const { id, acl } = this.options;
+    const { id, acl } = contenderOptions(options);
     this.id = id;
     const report = problemsTo(this.events, `the latch ${path} tries again`);
     this.recovery = new Recovery(client, report);
@@ -125,7 +108,8 @@ export class LeaderLatch implements AsyncDisposable {
 
   /** Undefined while this participant does not lead. */
   get lease(): Lease | undefined {
-    return this.hold?.signal.aborted === false ? this.hold : undefined;
+    const { hold } = this;
+    return hold?.signal.aborted === false ? hold : undefined;
   }
 
   /**
@@ -150,8 +134,10 @@ export class LeaderLatch implements AsyncDisposable {
    *   client is closed.
    */
   awaitLeadership(options: WaitOptions = {}): Promise<Lease> {
-    return limitNamingHolder(about(this.client, "waiting to lead", this.path), this.queue, options, async (signal) => {
+    const patience = new Patience();
+    const wait = async (signal: AbortSignal) => {
       for (;;) {
+        if (this.currentTicket !== undefined) patience.track(this.currentTicket);
         const { lease } = this;
         if (lease !== undefined) return lease;
         if (this.isOver) throw this.failure?.error ?? this.closedError();
@@ -159,7 +145,8 @@ export class LeaderLatch implements AsyncDisposable {
         await this.nextChange(signal);
         checkDeadline(signal);
       }
-    });
+    };
+    return limitNamingHolder(about(this.client, "waiting to lead", this.path), this.queue, options, wait, patience);
   }
 
   /**
@@ -177,7 +164,7 @@ export class LeaderLatch implements AsyncDisposable {
       if (signal?.aborted === true)
         throw new CoordinationError("ABORTED", `changes of ${this.path} was aborted`, { cause: signal.reason });
       const { lease } = this;
-      if (lease !== last && !(lease === undefined && this.isSilent)) {
+      if (lease !== last) {
         last = lease;
         yield lease;
       } else if (this.isOver) {
@@ -216,15 +203,14 @@ export class LeaderLatch implements AsyncDisposable {
    * without an answer of the servers: the znode then goes with the session. With `timeoutMs` it fails with `TIMEOUT`
    * instead.
    */
-  async close(options: WaitOptions & { readonly mode?: CloseMode | undefined } = {}): Promise<void> {
+  async close(options: WaitOptions = {}): Promise<void> {
     checkOptions("close", options, { ...WAIT_RULES, mode: CLOSE_MODE });
-    const { mode = this.closeMode, signal, timeoutMs } = options;
-    await awaitCleanUp(this.client, `closing ${this.path}`, { signal, timeoutMs }, this.end(mode));
+    const { signal, timeoutMs } = options;
+    await awaitCleanUp(this.client, `closing ${this.path}`, { signal, timeoutMs }, this.end());
   }
 
-  private async end(mode: CloseMode): Promise<void> {
+  private async end(): Promise<void> {
     if (!this.closing.signal.aborted) {
-      this.isSilent = mode === "silent";
       this.closing.abort(this.closedError());
       this.hold?.end(this.closedError());
     }
@@ -283,8 +269,11 @@ export class LeaderLatch implements AsyncDisposable {
   /** Resolves when the ticket is lost or left. */
   private async leadWith(ticket: Ticket): Promise<void> {
     for (;;) {
-      const hold = await ticket.grant(this.closing.signal, (each) => Hold.of(each, this.options.lossPolicy));
+      const hold = await ticket.grant(this.closing.signal, holdOf);
       if (typeof hold === "string") return;
+      // The latch or its client may have been closed since the grant.
+      if (this.closing.signal.aborted) hold.end(this.closedError());
+      if (hold.signal.aborted) continue;
       this.recovery.onSuccess();
       this.onElected(hold);
       await this.terms.measure(() => aborted(hold.signal));
@@ -303,7 +292,7 @@ export class LeaderLatch implements AsyncDisposable {
   private onDeposed(reason: CoordinationError): void {
     this.hold = undefined;
     this.changed();
-    if (!this.isSilent) this.notify(() => this.events.emit("deposed", reason));
+    this.notify(() => this.events.emit("deposed", reason));
   }
 
   private fail(error: unknown): void {

@@ -133,7 +133,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("a leader selector aborts the lease when the connection breaks, and queues again whatever its function throws then", async () => {
+  it("a leader selector aborts the lease when it is lost, and queues again whatever its function throws then", async () => {
     const client = await world.client();
     const leases: Lease[] = [];
     const lead: Lead = async (lease) => {
@@ -144,9 +144,9 @@ describe("a leader selector", () => {
     const one = new LeaderSelector(client, PATH, lead, { autoRequeue: true });
     const running = one.run();
     await expect.poll(() => leases.length).toBe(1);
-    await world.server.dropConnections({ session: client.sessionId });
+    await client.delete(leases[0]?.path as string);
     await expect.poll(() => leases.length).toBe(2);
-    expect(leases[0]?.signal.reason).toMatchObject({ code: "CONNECTION_LOSS" });
+    expect(leases[0]?.signal.reason).toMatchObject({ code: "NO_NODE" });
     await world.server.expireSession(client.sessionId);
     await expect.poll(() => leases.length).toBe(3);
     const tokens = leases.map(({ token }) => token);

@@ -13,20 +13,17 @@ import {
 } from "@rookery/client";
 import { awaitCleanUp, NO_TIMEOUT, whileConnected } from "../support/await-clean-up.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
-import {
-  type CheckedContender,
-  CONTENDER_RULES,
-  type ContenderOptions,
-  contenderOptions,
-} from "../support/contender-options.ts";
+import { CONTENDER_RULES, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
+import { Place } from "../support/create-sequencer.ts";
 import { checkDeadline } from "../support/deadline.ts";
-import type { Lease } from "../support/lease.ts";
+import { type Lease, LeaseLostError } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
-import { Hold } from "../support/lock-lease.ts";
+import { type Hold, holdOf, lossOf } from "../support/lock-lease.ts";
 import { problemsTo } from "../support/notify.ts";
 import { hasTemporaryCause, type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { contend, type Queue } from "../support/ticket.ts";
-import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { Patience } from "../support/waiter-load-shedding.ts";
+import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 import { proclaim } from "./proclaim.ts";
 import { ShortTerms } from "./reelection-backoff.ts";
@@ -51,8 +48,7 @@ const SELECTOR_RULES: OptionRules<LeaderSelectorOptions> = { ...CONTENDER_RULES,
  *
  * - **Fair.** Participants lead in the order in which they queued. With `autoRequeue` they take turns.
  * - **One at a time**, as long as `lead` heeds `lease.signal`: the next participant leads only after `lead` has
- *   returned or the session has ended. The signal is aborted by a broken connection (see {@link LossPolicy}), an
- *   expired session, `interrupt` and `close`.
+ *   returned or the session has ended. The signal is aborted by a lost {@link Lease}, `interrupt` and `close`.
  * - **After a loss**, `lead` should return or throw. With `autoRequeue` the selector queues again, whatever `lead`
  *   threw.
  * - **Terms that end at once**, within 50 ms, are followed by a backoff of up to a second from the second one in a row.
@@ -68,7 +64,6 @@ export class LeaderSelector implements AsyncDisposable {
   readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A LeaderSelector", { problem: true });
   private readonly client: Client;
   private readonly lead: (lease: Lease) => Promise<void>;
-  private readonly options: CheckedContender;
   private readonly autoRequeue: boolean;
   private readonly queue: Queue;
   private readonly leftovers: Leftovers;
@@ -89,10 +84,9 @@ export class LeaderSelector implements AsyncDisposable {
     this.client = client;
     this.path = path;
     this.lead = lead;
-    this.options = contenderOptions(options);
     const { autoRequeue = false } = options;
     this.autoRequeue = autoRequeue;
-    const { id, acl } = this.options;
+    const { id, acl } = contenderOptions(options);
     this.id = id;
     this.report = problemsTo(this.events, `the selector ${path} tries again`);
     this.leftovers = retryingLeftovers(client, this.report, this.closing.signal);
@@ -115,6 +109,7 @@ export class LeaderSelector implements AsyncDisposable {
    * is aborted, and the call waits for `lead` to return.
    *
    * @throws What `lead` throws, though with `autoRequeue` only a lasting error while its lease was good.
+   *   Without `autoRequeue`, {@link LeaseLostError} if `lead` returns after its lease was lost.
    *   CoordinationError `TIMEOUT`, `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH`
    *   … if its first attempt to queue is refused; `BAD_ARGUMENTS` if the selector runs already.
    */
@@ -122,7 +117,10 @@ export class LeaderSelector implements AsyncDisposable {
     if (this.running !== undefined)
       return Promise.reject(badArgument(`${this.path}: the selector is already running.`));
     if (this.closing.signal.aborted) return Promise.reject(this.closedError());
-    const running = limit(`running for ${this.path}`, options, (signal) => this.campaign(signal)).finally(() => {
+    // With `autoRequeue` a timeout is the planned end of the run, and says nothing about the load.
+    const patience = this.autoRequeue ? undefined : new Patience();
+    const campaign = (signal: AbortSignal) => this.campaign(signal, patience);
+    const running = limit(`running for ${this.path}`, options, campaign, WAIT_RULES, patience).finally(() => {
       this.running = undefined;
     });
     this.running = running;
@@ -177,13 +175,13 @@ export class LeaderSelector implements AsyncDisposable {
     return this.close();
   }
 
-  private async campaign(signal: AbortSignal): Promise<void> {
+  private async campaign(signal: AbortSignal, patience: Patience | undefined): Promise<void> {
     const ended = new AbortController();
     const unfollow = follow(ended, [signal, this.closing.signal]);
     const recovery = new Recovery(this.client, this.report);
     try {
       for (;;) {
-        if (!(await this.takeTurn(recovery, ended.signal))) continue;
+        if (!(await this.takeTurn(recovery, ended.signal, new Place(patience)))) continue;
         if (!this.autoRequeue || ended.signal.aborted) break;
         await this.terms.backOff(ended.signal);
       }
@@ -196,14 +194,14 @@ export class LeaderSelector implements AsyncDisposable {
   }
 
   /** Queues and leads once. Returns false if `lead` could not begin, or has met a refusal. */
-  private async takeTurn(recovery: Recovery, signal: AbortSignal): Promise<boolean> {
+  private async takeTurn(recovery: Recovery, signal: AbortSignal, place: Place): Promise<boolean> {
     let hold: Hold | undefined;
     const stays = async () => {
       recovery.onStarted();
       return true;
     };
     try {
-      hold = (await contend(this.queue, signal, (ticket) => Hold.of(ticket, this.options.lossPolicy), stays)) as Hold;
+      hold = (await contend(this.queue, signal, holdOf, stays, place)) as Hold;
       recovery.onStarted();
       const hasLed = await this.leadWith(hold, signal);
       recovery.onSuccess();
@@ -237,6 +235,10 @@ export class LeaderSelector implements AsyncDisposable {
         (error) => this.autoRequeue || Promise.reject(error),
       );
     }
+    const loss = lossOf(hold);
+    // The selector's own signal ends the lease, but keeps the znode until `lead` has returned.
+    if (!this.autoRequeue && loss !== undefined && loss !== signal.reason)
+      throw new LeaseLostError(this.path, undefined, loss);
     return true;
   }
 

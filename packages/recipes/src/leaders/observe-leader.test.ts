@@ -97,7 +97,7 @@ it("the last value that a selector proclaims wins although a reply is lost", asy
     await Promise.all(["1", "2", "3"].map((value) => selector.proclaim(value)));
     expect((await selector.leader())?.id).toBe("3");
   };
-  const selector = new LeaderSelector(candidates, "/e/leader", lead, { lossPolicy: "session" });
+  const selector = new LeaderSelector(candidates, "/e/leader", lead);
   await selector.run();
 });
 
@@ -106,7 +106,8 @@ it("a leader that is deposed while it proclaims learns that the outcome is unkno
   const a = await join("a");
   await a.awaitLeadership();
   void world.server.loseNextReply({ opcode: OPCODE.setData, session: candidates.sessionId });
-  await expect(a.proclaim("a:1")).rejects.toMatchObject({ code: "CONNECTION_LOSS", outcome: "unknown" });
+  candidates.events.once("state", () => void a.lease?.release());
+  await expect(a.proclaim("a:1")).rejects.toMatchObject({ code: "ABORTED", outcome: "unknown" });
 });
 
 it("an observer survives a broken connection and an expired session", async () => {

@@ -22,6 +22,7 @@ function withClients(act: (distant: Client, near: Client, world: VirtualWorld) =
   });
 }
 
+// kills mutation: create-confirms
 it.each(LOCKS)("a free %s is granted after one round trip, again and again", (_, lock) =>
   withClients(async (zk) => {
     for (const method of ["acquire", "tryAcquire", "acquire"] as const) {

@@ -1,10 +1,9 @@
 /** The warnings are limited for the whole process, so each test loads the locks anew. */
 import { afterEach, expect, it, vi } from "vitest";
-import { untilAborted, worldOfTest } from "../../test/world.ts";
+import { worldOfTest } from "../../test/world.ts";
 import { Deferred } from "../support/deferred.ts";
 
 const NESTED = { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" };
-const reentrant = { reentrant: true };
 const noop = () => {};
 
 type Recipes = typeof import("./index.ts");
@@ -18,82 +17,37 @@ async function open() {
   const world = await worldOfTest();
   const zk = await world.client();
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(noop).mock.calls;
-  const rw = () => new recipes.ReadWriteLock(zk, "/l/a", reentrant);
+  const key = () => new recipes.Locks(zk, "/l").get("a");
   const holds = {
-    mutex: (act, options?) => new recipes.Mutex(zk, "/l/a", reentrant).withLock(act, options),
-    "plain mutex": (act, options?) => new recipes.Mutex(zk, "/l/a").withLock(act, options),
-    "plain key": (act, options?) => new recipes.Locks(zk, "/l").withLock("a", act, options),
-    key: (act, options?) => new recipes.Locks(zk, "/l", reentrant).withLock("a", act, options),
-    reader: (act, options?) => rw().read.withLock(act, options),
-    writer: (act, options?) => rw().write.withLock(act, options),
-    MultiLock: (act, options?) =>
-      new recipes.MultiLock([new recipes.Mutex(zk, "/l/a", reentrant)]).withLock(act, options),
+    mutex: (act, options?) => new recipes.Mutex(zk, "/l/a").withLock(act, options),
+    key: (act, options?) => key().withLock(act, options),
+    reader: (act, options?) => new recipes.ReadWriteLock(zk, "/l/a").read.withLock(act, options),
+    MultiLock: (act, options?) => new recipes.MultiLock([key(), new recipes.Mutex(zk, "/m")]).withLock(act, options),
   } satisfies Record<string, Hold>;
   return { ...recipes, world, zk, warnings, holds };
 }
 
 // kills mutation: nested-call-warns, chain-by-path
 it.each([
-  ["mutex", "mutex"],
-  ["mutex", "plain mutex"],
-  ["plain key", "plain key"],
-  ["writer", "reader"],
-  ["reader", "writer"],
-  ["MultiLock", "MultiLock"],
-  ["MultiLock", "mutex"],
-  ["mutex", "key"],
+  ["key", "key"],
   ["key", "mutex"],
+  ["key", "reader"],
+  ["MultiLock", "MultiLock"],
+  ["MultiLock", "key"],
 ] as const)("a %s that waits for a nested %s gets a warning with the path and the remedy", async (outer, inner) => {
   const { holds, warnings } = await open();
   const stop = new AbortController();
   const ended = expect(holds[outer](() => holds[inner](noop, stop))).rejects.toThrow("aborted");
-  await expect.poll(() => warnings).toEqual([[expect.stringMatching(/^\/l\/a: .*Locks.*reentrant: true/), NESTED]]);
+  await expect.poll(() => warnings).toEqual([[expect.stringMatching(/^\/l\/a: .*pass its lease on/), NESTED]]);
   stop.abort();
   await ended;
 });
 
-// kills mutation: acquired-key-warns
-it.each(["acquire", "tryAcquire"] as const)(
-  "a call behind a re-entrant key of %s waits, and gets a warning",
-  async (method) => {
-    const { Locks, warnings, world, zk } = await open();
-    const locks = new Locks(zk, "/l", reentrant);
-    const lease = await locks.get("a")[method]();
-    const waiting = locks.withLock("a", () => lease?.signal.aborted);
-    await expect.poll(() => world.children("/l/a")).toHaveLength(2);
-    expect(warnings).toEqual([[expect.stringMatching(/^\/l\/a: .*acquire.*with withLock/), NESTED]]);
-    await lease?.release();
-    expect(await waiting).toBe(true);
-  },
-);
-
-it("a try, a released lease, a MultiLock and a key that is not re-entrant give no warning of acquire", async () => {
-  const { Locks, MultiLock, warnings, zk } = await open();
-  const locks = new Locks(zk, "/l", reentrant);
-  const lease = await locks.get("a").acquire();
-  await locks.get("a").tryAcquire();
-  await lease.release();
-  await new MultiLock([locks.get("a")]).withLock(() => locks.withLock("a", noop));
-  await locks.withLock("a", async () => {
-    await using _ = await locks.get("a").acquire();
-    await locks
-      .get("a")
-      .acquire()
-      .then((inner) => inner.release());
-  });
-  const plain = new Locks(zk, "/l");
-  const held = await plain.get("a").acquire();
-  await Promise.all([plain.withLock("a", noop), held.release()]);
-  expect(warnings).toEqual([]);
-});
-
-it("calls that re-enter one object, need not wait or have outlived their holder get no warning", async () => {
+it("calls that need not wait or have outlived their holder get no warning", async () => {
   const { Mutex, holds, warnings, world, zk } = await open();
-  await holds.key(() => holds.key(noop));
-  await holds.reader(() => holds.reader(noop));
-  await holds["plain key"](() => new Mutex(zk, "/l/a").tryAcquire());
-  await Promise.all([holds.mutex(noop), holds.mutex(noop)]);
-  for (const hold of [holds.mutex, holds["plain key"]]) {
+  await holds.key(() => new Mutex(zk, "/l/a").tryAcquire());
+  await Promise.all([holds.key(noop), holds.key(noop)]);
+  for (const hold of [holds.MultiLock, holds.key]) {
     const later = new Deferred<void>();
     const tasks: Promise<unknown>[] = [];
     await hold(() => tasks.push(later.promise.then(() => hold(noop))));
@@ -132,34 +86,20 @@ it("a program that queues behind itself on purpose gets five warnings an hour, e
   await ended;
 });
 
-it("a call that waits for a caller whose connection has broken gets the warning", async () => {
-  const { Mutex, holds, warnings, world, zk } = await open();
-  const stop = new AbortController();
-  const held = new Mutex(zk, "/l/a", reentrant).withLock(async ({ signal }) => {
-    await world.server.dropConnections({ session: zk.sessionId });
-    await untilAborted(signal);
-    await holds.mutex(noop, stop);
+// kills mutation: callback-is-no-holder
+it("a listener that a holder has added waits for its lock without a warning", async () => {
+  const { holds, warnings, world, zk } = await open();
+  const { NodeCache } = await import("../caches/index.ts");
+  await using cache = new NodeCache(zk, "/cache");
+  await cache.ready();
+  const served = new Deferred<unknown>();
+  await holds.key(async () => {
+    cache.events.once("change", () => holds.key(noop).then(served.resolve, served.reject));
+    await zk.create("/cache");
+    await expect.poll(() => world.children("/l/a")).toHaveLength(2);
+    // The first reply follows that to the create, and the second that to the ticket's own read.
+    for (let trips = 0; trips < 2; trips++) await zk.sync("/");
   });
-  const ended = expect(held).rejects.toThrow("aborted");
-  await expect.poll(() => warnings, { timeout: 10_000 }).toEqual([[expect.stringContaining("deadlock"), NESTED]]);
-  stop.abort();
-  await ended;
-});
-
-// kills mutation: nested-try-warns
-it.each(["mutex", "MultiLock"] as const)(
-  "a re-entrant try that loses to its calling %s gets a warning",
-  async (outer) => {
-    const { Mutex, holds, warnings, zk } = await open();
-    expect(await holds[outer](() => new Mutex(zk, "/l/a", reentrant).tryAcquire())).toBeUndefined();
-    expect(warnings).toEqual([[expect.stringMatching(/^\/l\/a: tryAcquire .*Locks.*reentrant: true/), NESTED]]);
-  },
-);
-
-it("a reader's try for its own write lock, and a try that wins, get no warning", async () => {
-  const { ReadWriteLock, holds, warnings, zk } = await open();
-  const lock = new ReadWriteLock(zk, "/l/a", reentrant);
-  expect(await lock.read.withLock(() => lock.write.tryAcquire())).toBeUndefined();
-  expect(await holds.reader(() => lock.read.tryAcquire())).toBeDefined();
+  await served.promise;
   expect(warnings).toEqual([]);
 });

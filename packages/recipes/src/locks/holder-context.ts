@@ -1,14 +1,14 @@
 /**
  * Knows the holders from which the current code descends, and warns of calls that wait for one of them.
  *
- * Only the holders of re-entrant locks and of `Locks` are known. A program that uses neither pays nothing: before Node
- * 24, an AsyncLocalStorage that was ever used slows every `await` of the process. So all locks share one, too.
+ * Only the holders of `Locks` are known. A program that does not use it pays nothing: before Node 24, an
+ * AsyncLocalStorage that was ever used slows every `await` of the process. Nothing but the warning depends on this file.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Client } from "@rookery/client";
 import { queueKey } from "../support/queue-key.ts";
 
-export interface Holder {
+interface Holder {
   readonly client: Client;
   readonly path: string;
   /** Whether its function still runs, and its znode may still exist. */
@@ -18,9 +18,6 @@ export interface Holder {
 /** So many paths get a warning in `PERIOD_MS`, each of them once. A program may queue behind itself on purpose. */
 const WARNINGS_MAX = 5;
 const PERIOD_MS = 3_600_000;
-
-const REMEDY =
-  "To re-enter, make both calls through Locks or through one shared lock object, with reentrant: true. In place of a MultiLock, nest such calls in the order of their paths.";
 
 /**
  * An async context has its holders only through slots, which are emptied at their ends. Before Node 24, each promise of
@@ -36,7 +33,7 @@ const warnedPaths = new Set<string>();
 let periodEndMs = 0;
 
 /** The holders from which the current code descends, the innermost last. */
-export function holdersAround(): readonly Holder[] {
+function holdersAround(): readonly Holder[] {
   return storage.getStore()?.flatMap(({ holder }) => holder ?? []) ?? [];
 }
 
@@ -68,7 +65,7 @@ function isHolderOf(holder: Holder, client: Client, path: string): boolean {
 }
 
 /** The innermost holder of this lock from which the current code descends, if its znode may block a call. */
-export function blockingCaller(client: Client, path: string): Holder | undefined {
+function blockingCaller(client: Client, path: string): Holder | undefined {
   return holdersAround().findLast((each) => isHolderOf(each, client, path) && each.isBlocking());
 }
 
@@ -84,26 +81,6 @@ export function warningIfNested(client: Client, path: string): (() => Promise<bo
 }
 
 function warnOfNesting(path: string): void {
-  warn(
-    path,
-    `a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock. ${REMEDY}`,
-  );
-}
-
-/** Reports that the try of a re-entrant lock has lost to its own caller, which it cannot re-enter. */
-export function warnOfNestedTry(path: string): void {
-  warn(path, `tryAcquire returns undefined, because its own caller holds the lock. ${REMEDY}`);
-}
-
-/** Reports that a call waits for a re-entrant key that its own client has taken with `acquire` or `tryAcquire`. */
-export function warnOfAcquired(path: string): void {
-  warn(
-    path,
-    "a call waits for a key that this client has taken with acquire or tryAcquire. If the holder awaits it, that is a deadlock. Only the function of withLock can re-enter, so take the key with withLock.",
-  );
-}
-
-function warn(path: string, text: string): void {
   const nowMs = performance.now();
   if (nowMs >= periodEndMs) {
     warnedPaths.clear();
@@ -111,5 +88,6 @@ function warn(path: string, text: string): void {
   }
   if (warnedPaths.has(path) || warnedPaths.size >= WARNINGS_MAX) return;
   warnedPaths.add(path);
-  process.emitWarning(`${path}: ${text}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
+  const text = `${path}: a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock. Take the lock once, and pass its lease on.`;
+  process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
 }

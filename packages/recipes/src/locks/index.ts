@@ -1,7 +1,7 @@
 /** Locks: mutex, locks by key, read-write lock, semaphore, multi-lock, and revocation. */
 export type { ContenderOptions } from "../support/contender-options.ts";
 export type { Contender } from "../support/contenders.ts";
-export type { Lease, LossPolicy, Work } from "../support/lease.ts";
+export { type Lease, LeaseLostError, type Work } from "../support/lease.ts";
 export type { LockLease } from "../support/lock-lease.ts";
 export type { WaitOptions } from "../support/waiting.ts";
 export type { KeyLock } from "./key-lock.ts";

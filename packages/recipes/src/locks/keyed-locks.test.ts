@@ -1,7 +1,6 @@
 import { pathSegment } from "@rookery/client";
 import { expect, it } from "vitest";
-import { canRestart, OPCODE, untilAborted, worldOfTest } from "../../test/world.ts";
-import { Deferred } from "../support/deferred.ts";
+import { canRestart, OPCODE, worldOfTest } from "../../test/world.ts";
 import { Locks, MultiLock, Mutex } from "./index.ts";
 
 async function open() {
@@ -9,9 +8,9 @@ async function open() {
   return { world, zk: await world.client() };
 }
 
-it.each([false, true])("callers of one key exclude each other across clients (reentrant: %s)", async (reentrant) => {
+it("callers of one key exclude each other across clients", async () => {
   const { world, zk } = await open();
-  const all = [zk, await world.client()].map((client) => new Locks(client, "/l", { reentrant }));
+  const all = [zk, await world.client()].map((client) => new Locks(client, "/l"));
   const tokens: bigint[] = [];
   let holders = 0;
   const caller = async (locks: Locks) => {
@@ -42,34 +41,6 @@ it("any string is a key of its own, which is the mutex at its escaped path", asy
   };
   await hold(["", ".", "..", "a", "a/b", "a%2Fb", "https://example.org/?q", "\0", "\ud800", "0000000001"]);
   await expect(locks.withLock(7 as never, () => {})).rejects.toThrow("The key of withLock");
-});
-
-// kills mutation: keys-share-object
-it("a key is re-entered through a callback, also by an equal instance", async () => {
-  const { zk } = await open();
-  const locks = () => new Locks(zk.namespace("/"), "/l", { reentrant: true });
-  const inner = new Deferred<string>();
-  await locks().withLock("key", async ({ path }) => {
-    setImmediate(() =>
-      locks()
-        .withLock("key", (lease) => inner.resolve(lease.path), { timeoutMs: 0 })
-        .catch(inner.reject),
-    );
-    expect(await inner.promise).toBe(path);
-  });
-});
-
-it("a call that outlives its holder keeps the key locked, and can re-enter it", async () => {
-  const { world, zk } = await open();
-  const locks = new Locks(zk, "/l", { reentrant: true });
-  const done = new Deferred<void>();
-  const { task } = await locks.withLock("key", () => ({
-    task: locks.withLock("key", () => done.promise.then(() => locks.withLock("key", () => "in"))),
-  }));
-  await expect(locks.withLock("key", () => {}, { timeoutMs: 20 })).rejects.toMatchObject({ code: "TIMEOUT" });
-  done.resolve();
-  expect(await task).toBe("in");
-  await world.expectNothingLeft("/l/key");
 });
 
 it("instances with other options keep their own", async () => {
@@ -122,15 +93,14 @@ it("the lock of a key is tried without waiting, and excludes withLock", async ()
   expect(() => ours.get(7 as never)).toThrow("The key of get");
 });
 
-it("the lock of a key has withLock, which re-enters, and lists its contenders", async () => {
+it("the lock of a key has withLock, and lists its contenders", async () => {
   const { world, zk } = await open();
-  const locks = new Locks(zk, "/l", { id: "me", reentrant: true });
+  const locks = new Locks(zk, "/l", { id: "me" });
   const lock = locks.get("a/b");
   expect(await lock.contenders()).toEqual([]);
   expect(await zk.exists("/l")).toBeUndefined();
   const result = await lock.withLock(async ({ path, token, workSignal }) => {
     expect(await lock.contenders()).toEqual([{ path, token, id: "me", session: zk.sessionId }]);
-    expect(await locks.withLock("a/b", () => locks.get("a/b").withLock((inner) => inner.path))).toBe(path);
     return workSignal.aborted;
   });
   expect(result).toBe(false);
@@ -139,12 +109,12 @@ it("the lock of a key has withLock, which re-enters, and lists its contenders", 
   await world.expectNothingLeft("/l");
 });
 
-it.each([false, true])("MultiLocks of two keys in opposite orders take turns (reentrant: %s)", async (reentrant) => {
+it("MultiLocks of two keys in opposite orders take turns", async () => {
   const { world } = await open();
   let holders = 0;
   const caller = async (...keys: string[]) => {
     const zk = await world.client();
-    const both = new MultiLock(keys.map((key) => new Locks(zk, "/l", { reentrant }).get(key)));
+    const both = new MultiLock(keys.map((key) => new Locks(zk, "/l").get(key)));
     for (let round = 0; round < 10; round++)
       await both.withLock(async () => {
         expect(++holders).toBe(1);
@@ -154,21 +124,6 @@ it.each([false, true])("MultiLocks of two keys in opposite orders take turns (re
   };
   await Promise.all([caller("a", "b"), caller("b", "a")]);
   await world.expectNothingLeft("/l");
-});
-
-it("a key is re-entered inside a MultiLock, and fails there after its loss", async () => {
-  const { world, zk } = await open();
-  const locks = new Locks(zk, "/l", { reentrant: true });
-  const again = () => new Promise((resolve) => setImmediate(() => resolve(locks.withLock("a", ({ path }) => path))));
-  await new MultiLock([locks.get("a"), locks.get("b")]).withLock(async ({ leases, signal }) => {
-    expect(await again()).toBe(leases[0]?.path);
-    await using inner = await locks.get("b").tryAcquire();
-    expect(inner?.path).toBe(leases[1]?.path);
-    await world.server.dropConnections();
-    await untilAborted(signal);
-    await expect(again()).rejects.toMatchObject({ code: "CONNECTION_LOSS" });
-  });
-  await world.expectNothingLeft("/l/a", "/l/b");
 });
 
 // The test could not remove its znodes from an external server.

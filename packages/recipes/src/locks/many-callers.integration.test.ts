@@ -152,7 +152,7 @@ describe("in a long queue", () => {
       for (let trip = 0; trip < 3; trip++) await zk.exists("/").catch(() => {});
     };
     const call = async (zk: Client, kind: number) => {
-      const lock = new ReadWriteLock(zk, "/l", { lossPolicy: "session" });
+      const lock = new ReadWriteLock(zk, "/l");
       const writer = kind < 3 ? undefined : await lock.write.acquire();
       if (writer !== undefined) {
         expect([readers, writers++]).toEqual([0, 0]);

@@ -7,11 +7,9 @@ import { describeOwnHold } from "../support/contenders.ts";
 import { keepPlace, Place, placeOf } from "../support/create-sequencer.ts";
 import { inTime } from "../support/deadline.ts";
 import type { Lease, Work } from "../support/lease.ts";
-import type { LockLease } from "../support/lock-lease.ts";
 import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { partsOf } from "./multi-lock-parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
-import type { Run } from "./reentry.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
 export interface MultiLease extends Lease {
@@ -36,10 +34,8 @@ const LOCK = withMethods("a lock, such as a Mutex", "acquire", "tryAcquire");
  * await both.withLock(async ({ signal }) => transfer({ signal }));
  * ```
  *
- * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. Inside `withLock`, only the
- * keys of a re-entrant {@link Locks} can be re-entered. A call to any other of its locks waits for its caller, with the
- * warning `ROOKERY_NESTED_LOCK` if that lock is re-entrant. Pass the lease on instead, or nest the `withLock` of
- * re-entrant locks in the order of their paths.
+ * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. A call to one of its locks inside
+ * `withLock` waits for its caller, so pass the lease on instead.
  */
 export class MultiLock implements Lock {
   /** The path of the first lock. */
@@ -94,25 +90,15 @@ export class MultiLock implements Lock {
     return limit("acquiring several locks", options, take, WAIT_RULES, place.patience);
   }
 
-  /** Acquires all locks, calls `act` and releases all locks. */
+  /** Acquires all locks, calls `act` and releases all locks, as `withLock` of a `Mutex` does. */
   withLock<T>(act: (lease: MultiLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    let runs: Run[] = [];
-    const acquire = async (left: WaitOptions) => {
-      const lease = await this.acquire(left);
-      runs = [];
-      return enterChains(lease, runs) as MultiLease;
-    };
-    const inChains = (lease: MultiLease & Work, at: number): T | Promise<T> => {
-      const run = runs[at];
-      return run === undefined ? act(lease) : run(() => inChains(lease, at + 1));
-    };
-    return withLease(
-      undefined,
-      this.path,
-      acquire,
-      typeof act === "function" ? (lease) => inChains(lease, 0) : act,
-      options,
-    );
+    const asHolders = (lease: MultiLease & Work) =>
+      this.locks.reduce<() => T | Promise<T>>(
+        (inner, lock, at) => () => partsOf.get(lock)?.asHolder?.(lease.leases[at] as Lease, inner) ?? inner(),
+        () => act(lease),
+      )();
+    const work = typeof act === "function" ? asHolders : act;
+    return withLease(undefined, this.path, (left) => this.acquire(left), work, options);
   }
 
   private async take(
@@ -134,14 +120,10 @@ export class MultiLock implements Lock {
           const lease = await acquire(lock, attempt.signal);
           if (lease === undefined) return undefined;
           held.set(lock, lease);
-          partsOf.get(lock)?.onTaken?.(lease);
           unfollow.push(follow(attempt, [lease.signal]));
         }
         if (!attempt.signal.aborted) {
-          result = new AllLeases(
-            this.locks,
-            this.locks.map((lock) => held.get(lock) as Lease),
-          );
+          result = new AllLeases(this.locks.map((lock) => held.get(lock) as Lease));
           return result;
         }
       } catch (error) {
@@ -156,25 +138,6 @@ export class MultiLock implements Lock {
   }
 }
 
-/**
- * Begins a chain for each re-entrant lock of a lease, and adds it to `runs`. The result takes the place of the lease.
- */
-function enterChains(lease: Lease, runs: Run[], lock?: Lock): Lease {
-  const entered = lock && partsOf.get(lock)?.reentry?.enter(lease as LockLease, false);
-  if (entered !== undefined) {
-    runs.push(entered.run);
-    return entered.lease;
-  }
-  const locks = locksOf.get(lease);
-  if (locks === undefined) return lease;
-  const before = runs.length;
-  const leases = (lease as MultiLease).leases.map((each, at) => enterChains(each, runs, locks[at]));
-  return runs.length === before ? lease : new AllLeases(locks, leases);
-}
-
-/** The locks of each {@link AllLeases}, in the order of its leases. */
-const locksOf = new WeakMap<Lease, readonly Lock[]>();
-
 class AllLeases implements MultiLease {
   readonly leases: readonly Lease[];
   readonly path: string;
@@ -183,8 +146,7 @@ class AllLeases implements MultiLease {
   private readonly unfollow: () => void;
   private released: Promise<void> | undefined;
 
-  constructor(locks: readonly Lock[], leases: readonly Lease[]) {
-    locksOf.set(this, locks);
+  constructor(leases: readonly Lease[]) {
     this.leases = leases;
     const newest = leases.reduce((a, b) => (a.token > b.token ? a : b));
     this.path = newest.path;
@@ -196,6 +158,8 @@ class AllLeases implements MultiLease {
   }
 
   get signal(): AbortSignal {
+    // A lease checks the clock when its signal is read.
+    for (const lease of this.leases) void lease.signal;
     return this.ended.signal;
   }
 

@@ -55,8 +55,6 @@ describe("a mutex", () => {
     await using lease = await new Mutex(zk, PATH).acquire();
     const json = { path: lease.path, token: String(lease.token) };
     expect(JSON.parse(JSON.stringify({ lease }))).toEqual({ lease: json });
-    await using inner = await new Mutex(zk, "/inner", { reentrant: true }).acquire();
-    expect(JSON.parse(JSON.stringify(inner))).toEqual({ path: inner.path, token: String(inner.token) });
     await using both = await new MultiLock([new Mutex(zk, "/both")]).acquire();
     expect(JSON.parse(JSON.stringify(both))).toMatchObject({
       token: String(both.token),
@@ -161,7 +159,6 @@ describe("a mutex", () => {
     refused(() => new Mutex(client, "locks"));
     refused(() => new Mutex(client, "/locks/"));
     refused(() => new Mutex(client, PATH, { lossPolicy: "never" as never }));
-    refused(() => new Mutex(client, PATH, { reentrant: 1 as never }));
     refused(() => new Mutex(client, PATH, { id: 5 as never }));
     await expect(new Mutex(client, PATH).acquire({ timeoutMs: -1 })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
@@ -331,22 +328,9 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("a mutex aborts the lease at once when the connection breaks, although the znode stays until the release", async () => {
+  it("a mutex keeps the lease across a broken connection", async () => {
     const client = await world.client();
-    const mutex = new Mutex(client, PATH);
-    const lease = await mutex.acquire();
-    await world.server.dropConnections({ session: client.sessionId });
-    await untilAborted(lease.signal);
-    expect(lease.signal.reason).toMatchObject({ code: "CONNECTION_LOSS" });
-    await expect.poll(() => client.state).toBe("connected");
-    expect(await world.children(PATH)).toHaveLength(1);
-    await lease.release();
-    await world.expectNothingLeft(PATH);
-  });
-
-  it("a mutex keeps the lease across a broken connection under the policy `session`", async () => {
-    const client = await world.client();
-    const lease = await new Mutex(client, PATH, { lossPolicy: "session" }).acquire();
+    const lease = await new Mutex(client, PATH).acquire();
     const { connections } = client.stats;
     await world.server.dropConnections({ session: client.sessionId });
     await expect.poll(() => client.stats.connections).toBe(connections + 1);
@@ -488,74 +472,6 @@ describe("asking the holder of a mutex to let go", () => {
     await admin.set(lease.path, "__REVOKE__");
     await untilAborted(lease.revocation);
     await lease.release();
-    await world.expectNothingLeft(PATH);
-  });
-});
-
-describe("a re-entrant mutex", () => {
-  it("a re-entrant mutex is granted again at once inside withLock, by every method that acquires it", async () => {
-    const [a, b] = (await mutexes(2, { reentrant: true })) as [Mutex, Mutex];
-    await a.withLock(async (outer) => {
-      await a.withLock(async (inner) => {
-        expect(inner.path).toBe(outer.path);
-        expect(inner.token).toBe(outer.token);
-      });
-      await using again = await a.acquire();
-      await using once = await a.tryAcquire();
-      expect([again.path, once?.path]).toEqual([outer.path, outer.path]);
-      expect(await world.children(PATH)).toHaveLength(1);
-      expect(await b.tryAcquire()).toBeUndefined();
-    });
-    await world.expectNothingLeft(PATH);
-  });
-
-  it("a re-entrant mutex excludes concurrent calls outside withLock, even on the same instance", async () => {
-    const [mutex] = (await mutexes(1, { reentrant: true })) as [Mutex];
-    let holders = 0;
-    const act = () =>
-      mutex.withLock(async () => {
-        expect(++holders).toBe(1);
-        await mutex.withLock(() => world.children(PATH));
-        holders--;
-      });
-    await Promise.all([act(), act(), act()]);
-    await world.expectNothingLeft(PATH);
-  });
-
-  it("a re-entrant mutex is held until the last lease is released", async () => {
-    const [a, b] = (await mutexes(2, { reentrant: true })) as [Mutex, Mutex];
-    const inner = await a.withLock(() => a.acquire());
-    expect(inner.signal.aborted).toBe(false);
-    expect(await b.tryAcquire()).toBeUndefined();
-    await inner.release();
-    expect(inner.signal.aborted).toBe(true);
-    await (await b.acquire({ timeoutMs: 20_000 })).release();
-    await world.expectNothingLeft(PATH);
-  });
-
-  it("a re-entrant mutex must be acquired again by work that began inside withLock and outlives the release", async () => {
-    const [mutex] = (await mutexes(1, { reentrant: true })) as [Mutex];
-    const gate = new AbortController();
-    let later: Promise<LockLease> | undefined;
-    const path = await mutex.withLock(async (lease) => {
-      later = untilAborted(gate.signal).then(() => mutex.acquire());
-      return lease.path;
-    });
-    gate.abort();
-    const lease = await (later as Promise<LockLease>);
-    expect(lease.path).not.toBe(path);
-    await lease.release();
-    await world.expectNothingLeft(PATH);
-  });
-
-  it("a re-entrant mutex fails nested calls after it was lost", async () => {
-    const client = await world.client();
-    const mutex = new Mutex(client, PATH, { reentrant: true });
-    await mutex.withLock(async ({ signal }) => {
-      await world.server.expireSession(client.sessionId);
-      await untilAborted(signal);
-      await expect(mutex.acquire()).rejects.toBe(signal.reason);
-    });
     await world.expectNothingLeft(PATH);
   });
 });

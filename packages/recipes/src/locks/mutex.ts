@@ -1,24 +1,14 @@
 /** A lock with one holder at a time. */
 
-import { type Client, type OptionRules, rules } from "@rookery/client";
+import type { Client } from "@rookery/client";
 import { checkRecipe } from "../support/checks.ts";
-import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { contenders } from "../support/contenders.ts";
-import type { LockLease } from "../support/lock-lease.ts";
+import { holdOf, type LockLease } from "../support/lock-lease.ts";
 import type { Ticket } from "../support/ticket.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
-import { holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
-import { Chains } from "./reentry.ts";
+import { LOCK_RULES, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
 
-export interface MutexOptions extends LockOptions {
-  /**
-   * Whether code that runs inside `withLock` gets the lock again at once. Default false: such code would wait for
-   * itself for ever.
-   */
-  readonly reentrant?: boolean | undefined;
-}
-
-export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: rules.boolean };
+export type MutexOptions = LockOptions;
 
 /**
  * A lock with one holder at a time, in the order of the requests. For a lock per key, use {@link Locks}.
@@ -36,26 +26,18 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve: see
  *   {@link WaitOptions.timeoutMs}. Clients that call it only once need jitter in their timeouts.
  * - **Tries.** Of several tries for a free lock one wins, not always the first.
- * - **A connection breaks** while the lock is held: `lease.signal` is aborted, since the servers may give the lock to
- *   another client when the session's time is over. With `lossPolicy: "timeout"`, the lock survives a reconnect (see
- *   {@link LossPolicy}). A waiter keeps its place.
+ * - **A connection breaks:** the holder keeps the lock while the client reconnects. If that takes too long,
+ *   `lease.signal` is aborted before the servers can give the lock to another client. A waiter keeps its place.
  * - **The session expires** while the lock is held: `lease.signal` is aborted. A waiter takes another place, at the
  *   end.
  * - **Pauses.** A holder that was paused may wake too late and act once more. No lock across processes can prevent
  *   that. Send `lease.token` with what you write, and let the resource refuse a token that is lower than one it has
  *   seen.
  *
- * Re-entrant (`reentrant: true`): code that runs in the function given to `withLock` gets a lease on the same znode at
- * once if it uses the same instance. That holds for everything that the function calls or starts. It follows the chain
- * of asynchronous calls, as in AsyncLocalStorage, so parallel branches that start inside count as the holder, too. The
- * znode goes when all of these leases have been released. After a loss of the lock, such calls fail with its reason.
- * `acquire` begins no such chain, since nobody could tell where it ends.
+ * The lock is not re-entrant. A call inside `withLock` queues behind its caller, which is a deadlock if the caller awaits
+ * it. Pass the lease to the code that needs the lock.
  *
- * Another instance with the same client and path does not re-enter. Its call queues behind its caller, which is a
- * deadlock if the caller awaits it, and the process gets the warning `ROOKERY_NESTED_LOCK`. Share one instance, or use
- * {@link Locks}.
- *
- * Store no data at the path. A missing path is created as a container, which the servers delete when it is empty.
+ * A missing path is created as a container that takes no data, and that the servers delete when it is empty.
  *
  * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
  * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock.
@@ -65,8 +47,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  */
 export class Mutex extends QueueLock {
   constructor(client: Client, path: string, options: MutexOptions = {}) {
-    checkRecipe("Mutex", client, path, options, MUTEX_RULES);
-    super(client, path, "lock-", options, options.reentrant ? new Chains(client, path).any() : undefined);
+    checkRecipe("Mutex", client, path, options, LOCK_RULES);
+    super(client, path, "lock-", options);
   }
 
   /**
@@ -85,6 +67,6 @@ export class Mutex extends QueueLock {
 
   /** @internal */
   protected leaseOf(ticket: Ticket): LockLease | undefined {
-    return holdOf(ticket, this.options);
+    return holdOf(ticket);
   }
 }

@@ -3,21 +3,20 @@
  * queue.
  */
 
-import { type Client, checkArgument, isCoordinationError, rules } from "@rookery/client";
+import { type Client, checkArgument, isCoordinationError, type OptionRules, rules } from "@rookery/client";
 import { whileConnected } from "../support/await-clean-up.ts";
 import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
-import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
+import { CONTENDER_RULES, type ContenderOptions, contenderOptions, onlyValue } from "../support/contender-options.ts";
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { placeOf } from "../support/create-sequencer.ts";
 import { endOf, inTime, timeoutError } from "../support/deadline.ts";
-import type { Lease, Work } from "../support/lease.ts";
-import { Hold, type LockLease } from "../support/lock-lease.ts";
+import { type Lease, LeaseLostError, type Work } from "../support/lease.ts";
+import { type LockLease, lossOf } from "../support/lock-lease.ts";
 import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
 import { about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { blockingCaller, warningIfNested, warnOfNestedTry } from "./holder-context.ts";
+import { warningIfNested } from "./holder-context.ts";
 import { partsOf } from "./multi-lock-parts.ts";
-import type { Reentry, Run } from "./reentry.ts";
 import { tryUnlessBlocked } from "./try-lock-livelock.ts";
 
 /**
@@ -42,13 +41,18 @@ export interface Lock {
 
 export type LockOptions = ContenderOptions;
 
+export const LOCK_RULES: OptionRules<LockOptions & { reentrant: never }> = {
+  ...CONTENDER_RULES,
+  reentrant: onlyValue(
+    false,
+    "Locks are not re-entrant, because nested calls could run side by side. Take the lock once, and pass its lease to the functions that took it again",
+  ),
+};
+
 export abstract class QueueLock<L extends LockLease = LockLease> implements Lock {
   readonly path: string;
   protected readonly client: Client;
-  /** @internal */
-  protected readonly options: CheckedContender;
   private readonly queue: Queue;
-  private readonly reentry: Reentry<L> | undefined;
 
   /** @internal */
   protected constructor(
@@ -56,16 +60,13 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     path: string,
     name: string,
     options: ContenderOptions,
-    reentry: Reentry<L> | undefined,
     createPath?: Queue["createPath"],
   ) {
-    this.reentry = reentry;
     this.client = client;
     this.path = path;
-    this.options = contenderOptions(options);
-    const { id, acl } = this.options;
+    const { id, acl } = contenderOptions(options);
     this.queue = { client, path, name, id, acl, hasFastPath: true, createPath };
-    partsOf.set(this, { holders: this.queue, reentry });
+    partsOf.set(this, { holders: this.queue });
   }
 
   /**
@@ -77,9 +78,6 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    */
   async acquire(options: WaitOptions = {}): Promise<L> {
     checkWait("acquire", options);
-    const again = this.reentry?.again();
-    if (again !== undefined) return again;
-    this.reentry?.checkMayWait();
     const place = placeOf(options.signal);
     const stays = warningIfNested(this.client, this.path);
     const leaseOf = (ticket: Ticket) => this.leaseOf(ticket);
@@ -94,45 +92,26 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    */
   async tryAcquire(options: WaitOptions = {}): Promise<L | undefined> {
     checkWait("tryAcquire", options);
-    const again = this.reentry?.again();
-    if (again !== undefined) return again;
     const place = placeOf(options.signal);
     const queue = { ...this.queue, isTry: true };
     const leaseOf = (ticket: Ticket) => this.leaseOf(ticket);
     const attempt = (signal: AbortSignal) =>
       tryUnlessBlocked(queue, signal, () => contend(queue, signal, leaseOf, async () => false, place));
-    // Only a re-entrant lock is expected to get past its caller. A reader's try for its own write lock is not.
-    const caller = this.reentry?.isInChain() === false ? blockingCaller(this.client, this.path) : undefined;
     const take = (signal: AbortSignal) => inTime(signal, attempt(signal));
-    const lease = await limit(about(this.client, "acquiring", this.path), options, take);
-    // mutation: nested-try-warns
-    if (lease === undefined && caller?.isBlocking()) warnOfNestedTry(this.path);
-    return lease;
+    return limit(about(this.client, "acquiring", this.path), options, take);
   }
 
   /**
-   * Acquires the lock, calls `act` and releases the lock. Resolves or rejects as `act` does, whether or not the lease
-   * was lost meanwhile. So pass `lease.signal` on to the work, or `lease.workSignal`, which the caller's `signal`
-   * aborts too. If the servers do not answer the release, it goes on in the background.
+   * Acquires the lock, calls `act` and releases the lock. Nothing can stop `act`, so pass `lease.signal` on to the work,
+   * or `lease.workSignal`, which the caller's `signal` aborts too. If the servers do not answer the release, it goes on
+   * in the background.
+   *
+   * @throws What `act` throws. {@link LeaseLostError} if `act` returns after the lease was lost. The errors of `acquire`.
    */
   async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);
     checkWait("withLock", options);
-    const { client, path, reentry } = this;
-    if (reentry === undefined) return withLease(client, path, (left) => this.acquire(left), act, options);
-    let run: Run = (inner) => inner();
-    const enter = async (left: WaitOptions) => {
-      const entered = reentry.enter(await this.acquire(left), true);
-      run = entered.run;
-      return entered.lease;
-    };
-    return withLease(
-      client,
-      path,
-      (left) => reentry.again() ?? enter(left),
-      (lease) => run(() => act(lease)),
-      options,
-    );
+    return withLease(this.client, this.path, (left) => this.acquire(left), act, options);
   }
 
   /** All holders and waiters, in order. */
@@ -155,7 +134,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
 export async function withLease<L extends Lease, T>(
   client: Client | undefined,
   path: string,
-  acquire: (options: WaitOptions) => L | Promise<L>,
+  acquire: (options: WaitOptions) => Promise<L>,
   act: (lease: L & Work) => T | Promise<T>,
   options: WaitOptions,
 ): Promise<T> {
@@ -176,8 +155,9 @@ export async function withLease<L extends Lease, T>(
   }
   const work = signal === undefined ? undefined : new AbortController();
   const unfollow = work && follow(work, [lease.signal, signal]);
+  let result: T;
   try {
-    return await act(Object.assign(lease, { workSignal: work?.signal ?? lease.signal }));
+    result = await act(Object.assign(lease, { workSignal: work?.signal ?? lease.signal }));
   } finally {
     const lost = lease.signal.aborted;
     const released = lease.release();
@@ -185,10 +165,10 @@ export async function withLease<L extends Lease, T>(
     if (lost) released.catch(() => {});
     else await whileConnected(client, released, signal);
   }
-}
-
-export function holdOf(ticket: Ticket, { lossPolicy }: CheckedContender): LockLease | undefined {
-  return Hold.of(ticket, lossPolicy);
+  const loss = lossOf(lease);
+  // mutation: lost-lease-rejects
+  if (loss !== undefined) throw new LeaseLostError(path, result, loss);
+  return result;
 }
 
 /**

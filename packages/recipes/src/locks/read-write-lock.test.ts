@@ -140,7 +140,7 @@ describe("a writer that becomes a reader", () => {
     const reader = await writer.downgrade();
     expect(reader.signal.aborted).toBe(false);
     expect(await world.children(PATH)).toEqual([reader.path.slice(PATH.length + 1)]);
-    await world.server.dropConnections({ session: client.sessionId });
+    await world.server.expireSession(client.sessionId);
     await untilAborted(reader.signal);
     await reader.release();
     await world.expectNothingLeft(PATH);

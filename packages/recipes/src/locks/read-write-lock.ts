@@ -1,36 +1,19 @@
 /** Many readers or one writer. */
 
-import {
-  type Client,
-  CoordinationError,
-  type CreateResult,
-  isCoordinationError,
-  type OptionRules,
-  rules,
-} from "@rookery/client";
+import { type Client, CoordinationError, type CreateResult, isCoordinationError } from "@rookery/client";
 import { retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
-import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { type Contender, contenders } from "../support/contenders.ts";
 import { inTime } from "../support/deadline.ts";
-import { Hold, isReliable, type LockLease } from "../support/lock-lease.ts";
+import { Hold, holdOf, isReliable, type LockLease, unlessEnded } from "../support/lock-lease.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { isReader, READ, WRITE } from "../support/ticket-names.ts";
 import { about, checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
-import { holdOf, type LockOptions, QueueLock } from "./queue-lock.ts";
-import { Chains } from "./reentry.ts";
+import { LOCK_RULES, type LockOptions, QueueLock } from "./queue-lock.ts";
 
-export interface ReadWriteLockOptions extends LockOptions {
-  /**
-   * Whether code that runs inside `withLock` gets the lock again at once. Default false: such code may wait for itself
-   * for ever.
-   */
-  readonly reentrant?: boolean | undefined;
-}
-
-const READ_WRITE_RULES: OptionRules<ReadWriteLockOptions> = { ...CONTENDER_RULES, reentrant: rules.boolean };
+export type ReadWriteLockOptions = LockOptions;
 
 export interface ReadWriteContender extends Contender {
   readonly kind: "read" | "write";
@@ -65,10 +48,7 @@ export interface WriteLease extends LockLease {
  *   tokens of writers.
  * - **Downgrades.** A writer that wants to go on as a reader uses {@link WriteLease.downgrade}. A reader cannot become
  *   a writer: two that tried would wait for each other.
- * - **Re-entrant** with `reentrant: true`, for the chain of calls inside `withLock`, as a {@link Mutex} is. A writer
- *   gets write and read leases at once, and the lock stays exclusive until the last of them is released. A reader gets
- *   read leases at once, even if a writer waits. A reader that asks for the write lock fails with `BAD_ARGUMENTS`, and
- *   so does a downgrade while other leases of the chain are held.
+ * - **Not re-entrant**, like a {@link Mutex}. A reader that reads again waits for any writer that has queued meanwhile.
  *
  * Layout: `<path>/_c_<uuid>-__READ__<digits>` and `<path>/_c_<uuid>-__WRIT__<digits>`, as in Curator's
  * InterProcessReadWriteLock. A writer that was downgraded keeps its digits. Other ephemerals that end in ten digits
@@ -83,12 +63,11 @@ export class ReadWriteLock {
   private readonly client: Client;
 
   constructor(client: Client, path: string, options: ReadWriteLockOptions = {}) {
-    checkRecipe("ReadWriteLock", client, path, options, READ_WRITE_RULES);
-    const chains = options.reentrant ? new Chains(client, path) : undefined;
+    checkRecipe("ReadWriteLock", client, path, options, LOCK_RULES);
     this.client = client;
     this.path = path;
-    this.read = new ReadLock(client, path, options, chains);
-    this.write = new WriteLock(client, path, options, chains);
+    this.read = new ReadLock(client, path, options);
+    this.write = new WriteLock(client, path, options);
   }
 
   /** All holders and waiters, in order. */
@@ -103,27 +82,26 @@ export class ReadWriteLock {
 /** Half of a {@link ReadWriteLock}. */
 export class ReadLock extends QueueLock {
   /** @internal */
-  constructor(client: Client, path: string, options: LockOptions, chains?: Chains) {
-    super(client, path, READ, options, chains?.any());
+  constructor(client: Client, path: string, options: LockOptions) {
+    super(client, path, READ, options);
   }
 
   /** @internal */
   protected leaseOf(ticket: Ticket): LockLease | undefined {
-    return holdOf(ticket, this.options);
+    return holdOf(ticket);
   }
 }
 
 /** Half of a {@link ReadWriteLock}. */
 export class WriteLock extends QueueLock<WriteLease> {
   /** @internal */
-  constructor(client: Client, path: string, options: LockOptions, chains?: Chains) {
-    super(client, path, WRITE, options, chains?.exclusive());
+  constructor(client: Client, path: string, options: LockOptions) {
+    super(client, path, WRITE, options);
   }
 
   /** @internal */
   protected leaseOf(ticket: Ticket): WriteLease | undefined {
-    const { lossPolicy } = this.options;
-    return isReliable(ticket, lossPolicy) ? new WriteHold(ticket, lossPolicy) : undefined;
+    return isReliable(ticket) ? unlessEnded(new WriteHold(ticket)) : undefined;
   }
 }
 
@@ -149,7 +127,7 @@ class WriteHold extends Hold implements WriteLease {
     try {
       const reader = new Ticket(queue, await this.swap(queue, signal), ticket.rank, ticket.token);
       // Nobody can be ahead in the queue. This only waits for the watch, and for a connection if that has broken.
-      const lease = await reader.grant(signal, (each) => Hold.of(each, this.lossPolicy));
+      const lease = await reader.grant(signal, holdOf);
       if (typeof lease === "string") throw reader.signal.reason;
       return lease;
     } catch (error) {

@@ -159,16 +159,17 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("a semaphore aborts a lease when the connection breaks, and gives it to another when the session expires", async () => {
+  it("a semaphore keeps a lease when the connection breaks, and gives it to another when the session expires", async () => {
     const client = await world.client();
     const [b] = (await semaphores(1, { limit: 1 })) as [Semaphore];
     const lease = await new Semaphore(client, PATH, { limit: 1 }).acquire();
     const waiting = b.acquire();
     await queued(1);
     await world.server.dropConnections({ session: client.sessionId });
-    await untilAborted(lease.signal);
-    await expect.poll(() => client.state).toBe("connected");
+    await expect.poll(() => client.stats.connections).toBe(2);
+    expect(lease.signal.aborted).toBe(false);
     await world.server.expireSession(client.sessionId);
+    await untilAborted(lease.signal);
     const next = await waiting;
     expect(next.token > lease.token).toBe(true);
     await next.release();

@@ -11,22 +11,18 @@ import {
 } from "@rookery/client";
 import { connected, expectedCodes, retryTransient, unwatchAfter } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
-import {
-  type CheckedContender,
-  CONTENDER_RULES,
-  type ContenderOptions,
-  contenderOptions,
-} from "../support/contender-options.ts";
+import { allChildren } from "../support/children.ts";
+import { CONTENDER_RULES, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { type Place, placeOf } from "../support/create-sequencer.ts";
 import { inTime } from "../support/deadline.ts";
 import type { Work } from "../support/lease.ts";
-import { Hold, isReliable, type LockLease } from "../support/lock-lease.ts";
+import { holdOf, isReliable, type LockLease } from "../support/lock-lease.ts";
 import { errorOfCall } from "../support/multi-step-outcome.ts";
 import { queueKey } from "../support/queue-key.ts";
 import { contend, type Queue, Ticket } from "../support/ticket.ts";
-import { childPath } from "../support/ticket-names.ts";
-import { aborted, about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
+import { childPath, inOrder } from "../support/ticket-names.ts";
+import { abortable, aborted, about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { partsOf } from "./multi-lock-parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
 import { type Capacity, superviseTry } from "./semaphore-try.ts";
@@ -53,11 +49,13 @@ interface CheckedCount {
 }
 
 const INT32_MAX = 2 ** 31 - 1;
+/** Servers that do not show the leases within this many milliseconds count as overloaded. */
+const LEASES_READ_MS = 1000;
 /** The reason with which a try leaves the queue. */
 const WOULD_WAIT = Symbol("would wait");
 
 const SEMAPHORE_RULES: OptionRules<SemaphoreOptions & { reentrant: never }> = {
-  reentrant: rules.unsupported("Use a Mutex or a ReadWriteLock."),
+  reentrant: rules.unsupported("Take a lease once, and pass it on."),
   ...CONTENDER_RULES,
   limit: rules.required(rules.either(rules.integer(1, INT32_MAX), { ...rules.object, must: "{ path, format }" })),
 };
@@ -83,19 +81,20 @@ const COUNT_RULES: OptionRules<SemaphoreCount> = { path: rules.required(PATH), f
 export class Semaphore implements Lock {
   readonly path: string;
   private readonly client: Client;
-  private readonly options: CheckedContender;
   private readonly count: number | CheckedCount;
   private readonly queue: Queue;
   private readonly leases: Queue;
+  /** The read in flight for {@link isFullSince}. */
+  private newestGrant: Promise<bigint | undefined> | undefined;
 
   constructor(client: Client, path: string, options: SemaphoreOptions) {
     checkRecipe("Semaphore", client, path, options, SEMAPHORE_RULES);
     this.client = client;
     this.path = path;
-    this.options = contenderOptions(options);
     this.count = countOption(options.limit);
-    const { id, acl } = this.options;
-    this.queue = { client, path: childPath(path, "locks"), name: "lock-", id, acl };
+    const { id, acl } = contenderOptions(options);
+    const isHeldSince = (zxid: bigint) => this.isFullSince(zxid);
+    this.queue = { client, path: childPath(path, "locks"), name: "lock-", id, acl, isHeldSince };
     this.leases = { client, path: childPath(path, "leases"), name: "lease-", id, acl };
     partsOf.set(this, { holders: this.leases });
   }
@@ -161,17 +160,13 @@ export class Semaphore implements Lock {
         ? contend(this.queue, signal, turnOf, undefined, place)
         : this.tryTurn(count, signal, place));
       if (turn === undefined) return undefined;
-      try {
-        const leases = await this.takeInTurn(turn, count, signal, waits);
-        if (leases !== "over") return leases;
-      } finally {
-        turn.release().catch(() => {});
-      }
+      const leases = await this.takeInTurn(turn, count, signal, waits);
+      if (leases !== "over") return leases;
     }
   }
 
   /** Waits in the queue only for as long as enough leases are free. */
-  private async tryTurn(count: number, signal: AbortSignal, place: Place): Promise<Hold | undefined> {
+  private async tryTurn(count: number, signal: AbortSignal, place: Place): Promise<Ticket | undefined> {
     const { client } = this;
     const ended = new AbortController();
     const unfollow = follow(ended, [signal]);
@@ -197,40 +192,78 @@ export class Semaphore implements Lock {
     }
   }
 
+  /** Whether all leases have been held since before this zxid. Callers that time out together share the requests. */
+  private async isFullSince(zxid: bigint): Promise<boolean> {
+    const { client, leases } = this;
+    const read = async (signal: AbortSignal) => {
+      const [names, most] = await Promise.all([allChildren(client, leases.path, signal), this.readLimit(signal)]);
+      if (most <= 0) return 0n;
+      const newest = inOrder(names)[most - 1];
+      return newest === undefined
+        ? undefined
+        : (await client.exists(childPath(leases.path, newest), { signal }))?.czxid;
+    };
+    this.newestGrant ??= limit("reading the leases", { timeoutMs: LEASES_READ_MS }, read).finally(() => {
+      this.newestGrant = undefined;
+    });
+    const newestZxid = await this.newestGrant;
+    return newestZxid !== undefined && newestZxid < zxid;
+  }
+
   private async readCapacity(signal: AbortSignal): Promise<Capacity> {
-    const stat = await retryTransient(this.client, signal, () => this.client.exists(this.leases.path, { signal }));
-    return { free: (await this.readLimit(signal)) - (stat?.numChildren ?? 0), zxid: stat?.pzxid };
+    const read = () => this.client.exists(this.leases.path, { signal });
+    const [stat, most] = await Promise.all([retryTransient(this.client, signal, read), this.readLimit(signal)]);
+    return { free: most - (stat?.numChildren ?? 0), zxid: stat?.pzxid };
   }
 
   /**
-   * Takes the leases once this request is first in the queue. Returns `over` if its queue ticket or a lease's ticket
-   * was lost.
+   * Takes the leases once this request is first in the queue, and leaves the queue. Returns `over` if its queue ticket
+   * or a lease's ticket was lost.
    */
   private async takeInTurn(
-    turn: Hold,
+    turn: Ticket,
     count: number,
     signal: AbortSignal,
     waits: boolean,
   ): Promise<readonly LockLease[] | undefined | "over"> {
-    const { lossPolicy } = this.options;
     const tickets: Ticket[] = [];
     const ended = new AbortController();
-    const unfollow = [follow(ended, [signal, turn.signal])];
+    const unfollowTurn = follow(ended, [turn.signal]);
+    const unfollow = [follow(ended, [signal])];
+    const leaveQueue = () => {
+      unfollowTurn();
+      if (!turn.signal.aborted) turn.leaveSoon();
+    };
+    const take = async () => {
+      const ticket = await Ticket.take(this.leases, ended.signal);
+      tickets.push(ticket);
+      unfollow.push(follow(ended, [ticket.signal]));
+    };
     let leases: readonly LockLease[] | undefined;
     try {
-      while (tickets.length < count) {
-        const ticket = await Ticket.take(this.leases, ended.signal);
-        tickets.push(ticket);
-        unfollow.push(follow(ended, [ticket.signal]));
+      // Everybody else in the queue waits for this stretch, so the creates and the count share one round trip.
+      const taking = Promise.allSettled(Array.from({ length: count }, take));
+      const capacity = this.readCapacity(ended.signal).catch(() => undefined);
+      const failure = (await taking).find((result) => result.status === "rejected");
+      if (failure !== undefined) throw failure.reason;
+      // mutation: semaphore-counts-own
+      let isWithin = provesCapacity(await capacity, tickets);
+      while (!isWithin) {
+        isWithin = await this.hasCapacity(tickets, ended.signal, waits);
+        if (!isWithin && !waits) return undefined;
       }
-      const watched = Promise.all(tickets.map(({ watching }) => watching));
-      // The first read sets no watch, since usually there is a free lease.
-      for (let watches = false; leases === undefined; watches = true) {
-        const [isWithin] = await Promise.all([this.hasCapacity(tickets, ended.signal, watches && waits), watched]);
-        if (!isWithin) {
-          if (!waits) return undefined;
-        } else if (tickets.every((ticket) => isReliable(ticket, lossPolicy)))
-          leases = tickets.map((ticket) => new Hold(ticket, lossPolicy));
+      leaveQueue();
+      await abortable(Promise.all(tickets.map(({ watching }) => watching)), ended.signal);
+      while (leases === undefined) {
+        ended.signal.throwIfAborted();
+        const holds = tickets.every(isReliable) ? tickets.map(holdOf) : [undefined];
+        if (holds.every((hold) => hold !== undefined)) {
+          leases = holds;
+        } else {
+          for (const hold of holds) hold?.end(new CoordinationError("ABORTED", `${this.path} is not granted yet`));
+          // The reply to this read follows the confirmation of the session.
+          await this.isWithin(tickets, ended.signal);
+        }
       }
       for (const ticket of tickets) ticket.isGranted = true;
       return leases;
@@ -242,6 +275,7 @@ export class Semaphore implements Lock {
       if (leases === undefined) {
         for (const ticket of tickets) ticket.leaveSoon();
       }
+      leaveQueue();
     }
   }
 
@@ -304,8 +338,15 @@ export class Semaphore implements Lock {
 }
 
 /** A brief disconnection does not cost the position in the queue, since only the leases must be reliable. */
-function turnOf(ticket: Ticket): Hold | undefined {
-  return Hold.of(ticket, "session");
+function turnOf(ticket: Ticket): Ticket {
+  return ticket;
+}
+
+/** Whether a count shows that the tickets are within the limit. It must be of a state in which they were created. */
+function provesCapacity(capacity: Capacity | undefined, tickets: readonly Ticket[]): boolean {
+  if (capacity?.zxid === undefined) return false;
+  const { free, zxid } = capacity;
+  return free >= 0 && tickets.every(({ token }) => token <= zxid);
 }
 
 /** A call that sets a watch must not be aborted once it was sent. The watch can only be removed after the reply. */

@@ -10,7 +10,7 @@ interface WithLock {
 }
 
 const LOCKS: Record<string, (zk: Client) => WithLock> = {
-  "a re-entrant mutex": (zk) => new Mutex(zk, "/l", { reentrant: true }),
+  "a mutex": (zk) => new Mutex(zk, "/l"),
   "a read lock": (zk) => new ReadWriteLock(zk, "/l").read,
   "a semaphore": (zk) => new Semaphore(zk, "/l", { limit: 1 }),
   "a MultiLock": (zk) => new MultiLock([new Mutex(zk, "/l")]),
@@ -29,9 +29,10 @@ describe.each(Object.entries(LOCKS))("the workSignal of %s", (_, lock) => {
 
   it.each([{}, new AbortController()])("workSignal is aborted when the lease is lost (%#)", async (options) => {
     const zk = await (await worldOfTest()).client();
-    await lock(zk).withLock(async ({ workSignal }) => {
+    const working = lock(zk).withLock(async ({ workSignal }) => {
       await zk.close();
       expect(workSignal.aborted).toBe(true);
     }, options);
+    await expect(working).rejects.toMatchObject({ code: "LEASE_LOST" });
   });
 });

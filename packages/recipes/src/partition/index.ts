@@ -4,5 +4,5 @@ export {
   type PartitionerOptions,
   type PartitionState,
   SetPartitioner,
-  type Share,
 } from "./partitioner.ts";
+export type { Share } from "./share.ts";

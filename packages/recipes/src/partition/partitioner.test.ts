@@ -64,15 +64,13 @@ it("a partitioner uses a custom function, and fails if that returns an unknown i
   await expect(broken.acquired()).rejects.toThrow("the partition failed: Error: broken");
 });
 
-it("a partitioner gives up its share without a connection, and gets one again afterwards", async () => {
+it("a partitioner keeps its share across a broken connection", async () => {
   const { server, zk } = await start();
   const partitioner = join(zk);
   const share = await partitioner.acquired();
   await server.dropConnections();
-  await vi.waitFor(() => expect(share.signal.aborted).toBe(true));
-  expect(partitioner.state).toBe("release");
-  await partitioner.release();
-  expect((await partitioner.acquired()).items).toEqual(ITEMS);
+  await vi.waitFor(() => expect(zk.stats.connections).toBe(2));
+  expect(await partitioner.acquired()).toBe(share);
 });
 
 it("a partitioner joins again after an expiry", async () => {
@@ -229,11 +227,11 @@ it("a partitioner waits until an earlier member with the same identifier has gon
   const { zk, client } = await start();
   const earlier = await client();
   const one = join(earlier, { identifier: "same" });
-  await one.acquired();
+  const share = await one.acquired();
   const two = join(zk, { identifier: "same" });
-  await vi.waitFor(() => expect(one.state).toBe("release"));
-  await one.release();
+  await vi.waitFor(async () => expect((await zk.exists("/w/locks/e"))?.numChildren).toBe(2));
   await expect(two.acquired({ timeoutMs: 100 })).rejects.toMatchObject({ code: "TIMEOUT" });
+  expect(share.signal.aborted).toBe(false);
   await earlier.close();
   expect((await two.acquired()).items).toEqual(ITEMS);
 });

@@ -16,9 +16,9 @@ import {
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { captureContext, detached } from "../support/async-context.ts";
-import { pause } from "../support/auto-reset-event.ts";
+import { Bell, pause } from "../support/auto-reset-event.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { expectedCodes, unwatch } from "../support/calls.ts";
+import { hasEnded } from "../support/calls.ts";
 import { checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES, WITHOUT_ACL } from "../support/checks.ts";
 import { checkDeadline } from "../support/deadline.ts";
 import { Deferred } from "../support/deferred.ts";
@@ -26,14 +26,16 @@ import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
 import { problemsTo } from "../support/notify.ts";
-import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
+import { childPath } from "../support/ticket-names.ts";
 import { abortable, aborted, about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { Claims } from "./claims.ts";
+import { HeldShare, type Share } from "./share.ts";
 
 /**
- * - `allocating`: the member waits until the members have settled and the items of its share are free. It owns nothing.
+ * - `allocating`: the member waits until the members have settled and items of its share are free. It owns nothing.
  * - `acquired`: the member owns its share.
- * - `release`: members have come or gone, or the connection broke. End the work on the share, then call `release`.
+ * - `release`: the member's items change, or its lease was lost. End the work on the share, then call `release`.
  * - `failure`: `partition` has failed, or the first attempt to join was refused, for example by an ACL; `acquired` and
  *   the iterators throw it. It owns nothing and has left.
  * - `closed`: `close` was called, or the client was closed. It owns nothing and has left.
@@ -41,8 +43,8 @@ import { abortable, aborted, about, checkWait, follow, limit, type WaitOptions }
 export type PartitionState = "allocating" | "acquired" | "release" | "failure" | "closed";
 
 /**
- * Chooses the items of one member. Every member computes its own share from the same members and items. Shares must not
- * overlap, or members wait for each other forever.
+ * Chooses the items of one member. The result must depend only on the arguments, since a member also computes
+ * the shares of the others. Of members whose shares overlap, the first to ask gets the item.
  *
  * @param identifier - The identifier of the member; it is among `members`.
  * @param members - All identifiers, sorted.
@@ -64,17 +66,18 @@ export interface PartitionerOptions {
   readonly partition?: Partition | undefined;
 }
 
-export interface Share {
-  /** Sorted. */
-  readonly items: readonly string[];
-  /** Aborted as soon as the share cannot be relied on any more. */
-  readonly signal: AbortSignal;
+/** What the division gives to this member, and to the others. */
+interface Division {
+  readonly own: ReadonlySet<string>;
+  readonly others: ReadonlySet<string>;
 }
 
-/** How many locks are taken at a time. */
-const LOCKS = 32;
+/**
+ * If a member's locks are not those of the division, and have not changed for this many milliseconds, it works on those
+ * that it has. The wait lets an orderly handover finish, so that the work does not restart for each item.
+ */
+const QUIET_MS = 1000;
 const MEMBER = /^[0-9a-f]{32}-(.*)$/s;
-const SEQUENCE = /\d{10}$/;
 
 const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
   identifier: rules.string,
@@ -92,11 +95,13 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  * });
  * ```
  *
- * No item is owned by two members at once. A lock guards each item until `release` is called, so the work on a share
- * ends before another member begins. When the connection breaks, the share's signal is aborted at once. The session and
- * its locks live on until the session's timeout has passed, and work that ends within that time is never done twice at
- * a time. After an expiry the member joins again by itself. A share may be empty. If a server refuses a
- * request, as with a full disk, the member reports a `problem` and tries again after a backoff.
+ * - **One owner.** A lock guards each item until `release` is called, so the work on a share ends before another member
+ *   begins. A share is a `Lease`: it survives a reconnect, and its signal is aborted before the session can
+ *   expire. After an expiry the member joins again by itself. A share may be empty.
+ * - **A crash stops only the items that the crashed member holds**, until its session expires. A member does not wait
+ *   for its whole share: after a second it works on the items that it has got, and gets a new share when more follow.
+ *   It keeps an item that has become another member's until that member asks for it.
+ * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a backoff.
  *
  * Layout: that of kazoo's SetPartitioner: `party/<uuid>-<identifier>` and `locks/<item>/`, with kazoo's lock names
  * behind Curator's protection prefix. Members of both kinds share the items if they are given the same items.
@@ -121,17 +126,25 @@ export class SetPartitioner implements AsyncDisposable {
   private readonly running: Promise<void>;
   private current: PartitionState = "allocating";
   private failure: CoordinationError | undefined;
-  private share: Share | undefined;
+  private readonly claims: Claims;
+  /** Undefined until the members have settled for the first time. */
+  private division: Division | undefined;
+  /** The share that the program has, until its work has ended. */
+  private share: HeldShare | undefined;
+  /** Whether a caller has got the share. Otherwise nobody would release it. */
+  private isShareKnown = false;
+  /** False while the division may be out of date. No share begins then, since it would soon end. */
+  private isSettled = false;
   private waiters: Deferred<Share>[] = [];
-  /** Aborted when the data that a share was computed from is out of date. */
-  private round = new AbortController();
-  /** Counts the events that may change the shares. */
-  private changes = 0;
+  /** Rings when the members may have changed. */
+  private readonly membersChanged = new Bell();
+  /** Rings when the locks or the share may have to change. */
+  private readonly changed = new Bell();
   /** True while `run` has a share whose work has not ended. */
   private working = false;
-  /** Resolved when the work on the share has ended. */
-  private ended = new Deferred<void>();
-  private freed = new Deferred<void>();
+  /** Resolved when the member is closed and the work on its share has ended. */
+  private readonly ended = new Deferred<void>();
+  private readonly memberPath: string;
 
   constructor(client: Client, path: string, items: Iterable<string>, options: PartitionerOptions = {}) {
     checkRecipe("SetPartitioner", client, path, options, { ...PARTITIONER_RULES, ...WITHOUT_ACL });
@@ -149,15 +162,20 @@ export class SetPartitioner implements AsyncDisposable {
     this.partition = (...given) => inContext(() => partition(...given));
     const party = `${path === "/" ? "" : path}/party`;
     const name = `${randomUUID().replaceAll("-", "")}-${identifier}`;
-    this.member = new PersistentNode(client, `${party}/${name}`, { data: "0", parents: true });
+    this.memberPath = `${party}/${name}`;
+    this.member = new PersistentNode(client, this.memberPath, { data: "0", parents: true });
     this.party = new ChildrenCache(client, party, { data: false, include: (each) => MEMBER.test(each) });
     const report = problemsTo(this.events, `the partitioner ${path} tries again`);
     this.recovery = new Recovery(client, report);
     this.leftovers = retryingLeftovers(client, report, this.closing.signal);
+    const { leftovers, changed } = this;
+    this.claims = new Claims({ client, path: childPath(path, "locks"), identifier, leftovers, onChange: changed.ring });
     this.member.events.on("problem", report);
     this.party.events.on("problem", report);
     this.party.events.on("change", ({ type }) => {
-      if (type === "created" || type === "deleted") this.onChange();
+      if (type !== "created" && type !== "deleted") return;
+      this.isSettled = false;
+      this.membersChanged.ring();
     });
     client.events.on("state", this.onState);
     this.running = detached(() => this.live());
@@ -176,7 +194,10 @@ export class SetPartitioner implements AsyncDisposable {
    */
   async acquired(options: WaitOptions = {}): Promise<Share> {
     checkWait("acquired", options);
-    if (this.current === "acquired") return this.share as Share;
+    if (this.share?.signal.aborted === false) {
+      this.isShareKnown = true;
+      return this.share;
+    }
     if (this.hasEnded) throw this.endError();
     const waiter = new Deferred<Share>();
     this.waiters.push(waiter);
@@ -191,16 +212,22 @@ export class SetPartitioner implements AsyncDisposable {
   }
 
   /**
-   * Reports that the work on the share has ended. Its items are given up, and another share is allocated. Resolves when
-   * the items are free, or after 3 seconds without an answer of the servers. Does nothing if the member owns nothing.
+   * Reports that the work on the share has ended. Another share is allocated. In the state `acquired` all items are
+   * given up, and in `release` those that were lost or that others wait for. Resolves when they are free, or after 3 seconds without an answer of the servers. Does nothing if the member owns nothing.
    */
   async release(options: WaitOptions = {}): Promise<void> {
     checkWait("release", options);
-    if (this.current !== "acquired" && this.current !== "release") return;
-    const { freed } = this;
-    this.round.abort();
-    this.ended.resolve();
-    await awaitCleanUp(this.client, `releasing the share of ${this.path}`, options, freed.promise);
+    const { share } = this;
+    if (share === undefined || this.hasEnded) return;
+    const isVoluntary = !share.signal.aborted;
+    share.end(new CoordinationError("ABORTED", `the share of ${this.path} was released`, { path: this.path }));
+    this.share = undefined;
+    for (const item of share.items) {
+      if (isVoluntary || !this.mayKeep(item)) this.claims.drop(item);
+    }
+    if (!this.hasEnded) this.become("allocating");
+    this.changed.ring();
+    await awaitCleanUp(this.client, `releasing the share of ${this.path}`, options, this.leftovers.allRemoved());
   }
 
   /** The states from now on. The iterator ends with `closed`, or throws the error that the member failed with. */
@@ -209,14 +236,14 @@ export class SetPartitioner implements AsyncDisposable {
   }
 
   /**
-   * Works on one share after the other. Calls `work` for each share, and gives the share up when its signal is aborted
+   * Works on one share after the other. Calls `work` for each share, with the share and its token last, and gives the share up when its signal is aborted
    * and `work` has ended. Returns when the partitioner is closed. `close` waits for `work` to end, so `work` must not
    * wait for `close`.
    *
    * @throws what `work` throws; the error that the member failed with; `ABORTED`. The share has been given up then.
    */
   async run(
-    work: (items: readonly string[], signal: AbortSignal) => Promise<void>,
+    work: (items: readonly string[], signal: AbortSignal, share: Share) => Promise<void>,
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<void> {
     checkArgument("work", work, rules.function);
@@ -225,7 +252,9 @@ export class SetPartitioner implements AsyncDisposable {
     while (this.current !== "closed") {
       let share: Share;
       try {
-        share = await this.acquired({ signal });
+        // A share that has ended before this loop came to it must be released too.
+        const isOutdated = this.current === "release" && signal?.aborted !== true;
+        share = isOutdated ? (this.share as Share) : await this.acquired({ signal });
       } catch (error) {
         if (isCoordinationError(error, "CLOSED") && this.hasEnded && this.failure === undefined) return;
         throw error;
@@ -236,13 +265,13 @@ export class SetPartitioner implements AsyncDisposable {
       try {
         // The share may have been lost before this code runs. `work` might then wait forever for an abort that has
         // happened already.
-        if (!ended.signal.aborted) await work(share.items, ended.signal);
+        if (!ended.signal.aborted) await work(share.items, ended.signal, share);
         await aborted(ended.signal);
       } finally {
         unfollow();
         this.working = false;
-        this.ended.resolve();
-        await this.release();
+        if (this.hasEnded) this.ended.resolve();
+        await share.release();
       }
     }
   }
@@ -261,22 +290,16 @@ export class SetPartitioner implements AsyncDisposable {
     return this.close();
   }
 
-  // ── Rounds ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Allocation ─────────────────────────────────────────────────────────────────────────────────────────────
 
   private get hasEnded(): boolean {
     return this.current === "failure" || this.current === "closed";
   }
 
-  private readonly onChange = () => {
-    this.changes++;
-    this.round.abort();
-  };
-
   private readonly onState = (state: SessionState) => {
     if (state === "closed") this.end("closed");
     else if (state === "auth-failed")
       this.end("failure", new CoordinationError("AUTH_FAILED", `${this.path}: a server refused the credentials`));
-    else this.onChange();
   };
 
   private async live(): Promise<void> {
@@ -287,157 +310,138 @@ export class SetPartitioner implements AsyncDisposable {
         Promise.all([this.member.ready({ signal }), this.party.ready({ signal })]),
       );
       this.recovery.onStarted();
-      while (!this.hasEnded) {
-        const items = this.itemsOf(await this.settled());
-        await this.turn(items).catch((error) => this.recovery.after(error, signal));
-      }
+      await Promise.all([this.followMembers(), this.followLocks()]);
     } catch (error) {
-      if (!this.hasEnded) this.end("failure", asError(error));
+      // A closing client refuses calls before its state changes.
+      if (!this.hasEnded) {
+        if (isCoordinationError(error, "CLOSED")) this.end("closed");
+        else this.end("failure", asError(error));
+      }
     }
-    // Other members may wait for locks that this one has left behind, so remove those first.
+    await this.ended.promise;
+    // Other members may wait for this one's locks, so remove those first.
+    for (const item of this.claims.items) this.claims.drop(item);
     await this.leftovers.allRemoved().finally(() => Promise.all([this.party.close(), this.member.close(NO_TIMEOUT)]));
   }
 
-  /**
-   * Waits until the members have stayed the same for long enough, this one is among them, and no two have the same
-   * identifier.
-   */
-  private async settled(): Promise<readonly string[]> {
-    const { closing, client, party, settleMs, identifier } = this;
+  /** Divides the items each time that the members have stayed the same for long enough, with this one among them. */
+  private async followMembers(): Promise<never> {
+    const { closing, client, party, settleMs, identifier, membersChanged } = this;
     for (;;) {
-      const before = this.changes;
+      membersChanged.reset();
       await pause(settleMs, closing.signal);
-      if (before !== this.changes || client.state !== "connected" || party.state !== "live") continue;
-      const members = [...party.snapshot().keys()].map((name) => MEMBER.exec(name)?.[1] as string).sort();
-      if (!members.includes(identifier) || new Set(members).size < members.length) continue;
-      this.round = new AbortController();
-      return members;
+      if (membersChanged.hasRung || client.state !== "connected" || party.state !== "live") continue;
+      // A member that has restarted may find its identifier in the party still.
+      const members = [...new Set([...party.snapshot().keys()].map((name) => MEMBER.exec(name)?.[1] as string))].sort();
+      if (!members.includes(identifier)) continue;
+      const others = members.filter((each) => each !== identifier).flatMap((each) => this.itemsOf(each, members));
+      this.division = { own: new Set(this.itemsOf(identifier, members)), others: new Set(others) };
+      this.isSettled = true;
+      this.changed.ring();
+      await membersChanged.wait(closing.signal);
     }
   }
 
-  /** One round: takes the locks of this member's share, and ends when the share has been given up. */
-  private async turn(items: readonly string[]): Promise<void> {
-    // The end of this member aborts the round, too.
-    const stop = this.round.signal;
-    let locks: Lock[] | undefined;
-    try {
-      locks = await this.lockAll(items, stop);
-      if (locks === undefined || stop.aborted) return;
-      this.recovery.onSuccess();
-      this.ended = new Deferred();
-      this.freed = new Deferred();
-      const share: Share = Object.freeze({ items, signal: stop });
-      this.share = share;
-      this.become("acquired");
-      for (const waiter of this.waiters.splice(0)) waiter.resolve(share);
-      await aborted(stop);
-      if (!this.hasEnded) this.become("release");
-      await this.ended.promise;
-    } finally {
-      for (const lock of locks ?? []) this.unlock(lock);
-      // This fails only once the member has ended, and `live` then tries again.
-      await this.leftovers.allRemoved().catch(() => {});
-      this.share = undefined;
-      if (this.current === "release") this.become("allocating");
-      this.freed.resolve();
+  private async followLocks(): Promise<never> {
+    const { claims, changed, recovery } = this;
+    const { signal } = this.closing;
+    for (let retryMs = 0; ; ) {
+      signal.throwIfAborted();
+      changed.reset();
+      try {
+        claims.throwIfFailed();
+      } catch (error) {
+        // The claims that one refusal fails count as one failure.
+        if (performance.now() >= retryMs || hasEnded(this.client, error))
+          retryMs = performance.now() + recovery.onFailure(error, signal);
+      }
+      const backoffMs = retryMs - performance.now();
+      this.updateClaims(backoffMs <= 0);
+      const waitMs = Math.min(this.updateShare(), backoffMs > 0 ? backoffMs : Number.POSITIVE_INFINITY);
+      await changed.wait(signal, Number.isFinite(waitMs) ? waitMs : undefined);
     }
   }
 
-  private itemsOf(members: readonly string[]): readonly string[] {
-    const given = this.partition(this.identifier, members, this.items);
+  /** Whether the claim of an item stays: the item is this member's, or its next owner has not asked for it yet. */
+  private mayKeep(item: string): boolean {
+    const { claims, division } = this;
+    if (claims.isLost(item)) return false;
+    if (division?.own.has(item)) return true;
+    // mutation: share-keeps-unasked
+    return division?.others.has(item) === true && claims.holdOf(item) !== undefined && !claims.isAskedFor(item);
+  }
+
+  /** **Invariant**: no lock of the share is released before its work has ended. */
+  private updateClaims(mayClaim: boolean): void {
+    const { claims, division, share } = this;
+    const inUse = new Set(share?.items);
+    for (const item of claims.items) {
+      if (!this.mayKeep(item)) {
+        if (!inUse.has(item)) claims.drop(item);
+      } else if (!division?.own.has(item)) claims.offer(item);
+    }
+    if (!mayClaim) return;
+    for (const item of division?.own ?? []) claims.claim(item);
+  }
+
+  /** Ends a share that is out of date, or begins one. Returns the milliseconds after which to call this again. */
+  private updateShare(): number {
+    const { claims, division, share } = this;
+    if (division === undefined) return Number.POSITIVE_INFINITY;
+    const outdate = () =>
+      share?.end(new CoordinationError("ABORTED", `the share of ${this.path} has changed`, { path: this.path }));
+    if (share?.items.some((item) => !this.mayKeep(item))) outdate();
+    if (!this.isSettled) return Number.POSITIVE_INFINITY;
+    const held = claims.items.filter((item) => claims.holdOf(item) !== undefined);
+    const isComplete = held.length === division.own.size && held.every((item) => division.own.has(item));
+    if (isComplete) this.recovery.onSuccess();
+    const hasMore = held.length > (share?.items.length ?? 0);
+    // mutation: share-is-partial
+    const quietMs = isComplete
+      ? 0
+      : hasMore
+        ? claims.changedMs + QUIET_MS - performance.now()
+        : Number.POSITIVE_INFINITY;
+    if (quietMs > 0) return quietMs;
+    if (share === undefined) this.begin(held.sort());
+    else if (hasMore) outdate();
+    return Number.POSITIVE_INFINITY;
+  }
+
+  private begin(items: readonly string[]): void {
+    const leases = items.map((item) => this.claims.holdOf(item));
+    // A lease that has ended meanwhile has rung the bell.
+    if (!leases.every((lease) => lease !== undefined)) return;
+    // The zxids of the locks would not do: an earlier owner of one item may have queued later for another. This client
+    // has seen the deletion of every earlier owner's lock, and that owner's token is from before the deletion.
+    // mutation: share-token
+    const token = this.client.lastZxid;
+    const release = async (options?: WaitOptions) => (this.share === share ? this.release(options) : undefined);
+    const share: HeldShare = new HeldShare({ items, path: this.memberPath, token, release }, leases);
+    this.share = share;
+    this.isShareKnown = this.waiters.length > 0;
+    const onEnd = () => {
+      if (this.current !== "acquired") return;
+      this.become("release");
+      if (!this.isShareKnown) queueMicrotask(() => release().catch(() => {}));
+    };
+    share.signal.addEventListener("abort", onEnd, { once: true });
+    this.become("acquired");
+    for (const waiter of this.waiters.splice(0)) waiter.resolve(share);
+  }
+
+  private itemsOf(identifier: string, members: readonly string[]): readonly string[] {
+    const given = this.partition(identifier, members, this.items);
     checkArgument("The result of partition", given, ITERABLE);
-    const items = [...new Set(given)].sort();
-    const unknownItem = items.find((item) => !this.items.includes(item));
+    const items = [...given];
+    const all = new Set(this.items);
+    const unknownItem = items.find((item) => !all.has(item));
     if (unknownItem !== undefined)
       throw new CoordinationError(
         "BAD_ARGUMENTS",
         `the partition gives ${JSON.stringify(unknownItem)}, which is no item.`,
       );
-    return Object.freeze(items);
-  }
-
-  /** Takes all locks. Returns undefined, and holds none, if the round was stopped. */
-  private async lockAll(items: readonly string[], stop: AbortSignal): Promise<Lock[] | undefined> {
-    const locks: Lock[] = [];
-    const left = [...items];
-    const failed = new AbortController();
-    const unfollow = follow(failed, [stop]);
-    const { signal } = failed;
-    const worker = async () => {
-      for (let item = left.shift(); item !== undefined; item = left.shift()) locks.push(await this.lock(item, signal));
-    };
-    const workers = Array.from({ length: Math.min(LOCKS, items.length) }, worker);
-    for (const each of workers) each.catch(() => failed.abort());
-    const results = await Promise.allSettled(workers);
-    unfollow();
-    const failures = results.filter((result) => result.status === "rejected").map(({ reason }) => reason as unknown);
-    if (failures.length === 0) return locks;
-    for (const lock of locks) this.unlock(lock);
-    if (stop.aborted) return undefined;
-    throw failures.find((error) => !isCoordinationError(error, "ABORTED")) ?? failures[0];
-  }
-
-  /** Waits in the item's queue. If the wait is given up, it leaves the queue. */
-  private async lock(item: string, signal: AbortSignal): Promise<Lock> {
-    const { client, identifier } = this;
-    const queue = `${this.path === "/" ? "" : this.path}/locks/${item}`;
-    const created = await protectedCreate(client, queue, "__lock__", identifier, {
-      mode: "ephemeral",
-      sequential: true,
-      signal,
-      leftovers: this.leftovers,
-    });
-    const own = created.path.slice(queue.length + 1);
-    try {
-      for (;;) {
-        const { children } = await client.getChildren(queue, { signal, expectedCodes });
-        const order = children.filter((name) => SEQUENCE.test(name)).sort((a, b) => sequenceOf(a) - sequenceOf(b));
-        const at = order.indexOf(own);
-        if (at < 0) throw lostError(created.path);
-        if (at === 0) return await this.guard(created.path, signal);
-        await this.gone(`${queue}/${order[at - 1]}`, signal);
-      }
-    } catch (error) {
-      this.leftovers.remove(() => deleteGuaranteed(client, created.path));
-      throw error;
-    }
-  }
-
-  /** Resolves when the lock's queue must be read again. */
-  private async gone(path: string, signal: AbortSignal): Promise<void> {
-    const { client } = this;
-    const event = new Deferred<void>();
-    const onEvent = () => event.resolve();
-    try {
-      if ((await client.exists(path, { watch: onEvent, signal })) === undefined) return;
-      await abortable(event.promise, signal);
-    } finally {
-      await client.unwatch(path, onEvent);
-    }
-  }
-
-  /** Watches the lock, so that this member notices when somebody deletes it. */
-  private async guard(path: string, signal: AbortSignal): Promise<Lock> {
-    const { client } = this;
-    const { round } = this;
-    const onEvent = () => {
-      if (!round.signal.aborted) detached(watch).catch(() => round.abort());
-    };
-    const watch = async () => {
-      if ((await client.exists(path, { watch: onEvent, signal })) === undefined) throw lostError(path);
-    };
-    try {
-      await watch();
-    } catch (error) {
-      await client.unwatch(path, onEvent);
-      throw error;
-    }
-    return { path, onEvent };
-  }
-
-  private unlock({ path, onEvent }: Lock): void {
-    unwatch(this.client, path, onEvent);
-    this.leftovers.remove(() => deleteGuaranteed(this.client, path));
+    return items;
   }
 
   // ── States ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -453,7 +457,7 @@ export class SetPartitioner implements AsyncDisposable {
     this.become(state);
     this.feed.close(error, this.working || this.waiters.length > 0);
     this.closing.abort();
-    this.round.abort();
+    this.share?.end(this.endError());
     if (!this.working) this.ended.resolve();
     for (const waiter of this.waiters.splice(0)) waiter.reject(this.endError());
   }
@@ -468,20 +472,6 @@ export const everyNth: Partition = (identifier, members, items) => {
   const from = members.indexOf(identifier);
   return items.filter((_, at) => at % members.length === from);
 };
-
-interface Lock {
-  readonly path: string;
-  readonly onEvent: () => void;
-}
-
-function sequenceOf(name: string): number {
-  return Number(name.slice(-10));
-}
-
-function lostError(path: string): CoordinationError {
-  // After this error, as after any loss, another round finds out what is free.
-  return new CoordinationError("SESSION_EXPIRED", `${path} has gone`, { path });
-}
 
 function asError(error: unknown): CoordinationError {
   if (isCoordinationError(error)) return error;

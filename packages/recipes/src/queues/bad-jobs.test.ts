@@ -66,7 +66,8 @@ describe("a job that loses its lock at every run", () => {
     await queue.offerAll(["bad", "good"]);
     queue.events.on("deadLettered", () => {});
     // The consumer blames a lost lock on the job if the event loop stalled for a third of this.
-    vi.spyOn(zk, "sessionTimeoutMs", "get").mockReturnValue(30);
+    const timeout = vi.spyOn(zk, "sessionTimeoutMs", "get").mockReturnValue(40_000);
+    queue.events.on("started", () => timeout.mockReturnValueOnce(30));
     const block = (_: string, context: ItemContext) => {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 15);
       return loseLock(zk, context);

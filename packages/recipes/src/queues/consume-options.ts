@@ -1,7 +1,7 @@
 /** The public types of `consume`, and the validation of its options. */
 import { checkOptions, type OptionRules, rules, type Zxid } from "@rookery/client";
-import { INFINITY, LOSS_POLICY, POSITIVE_INTEGER, SIGNAL_RULES } from "../support/checks.ts";
-import type { LossPolicy } from "../support/lease.ts";
+import { INFINITY, POSITIVE_INTEGER, SIGNAL_RULES } from "../support/checks.ts";
+import { LOSS_POLICY } from "../support/contender-options.ts";
 import type { ProblemEvents } from "../support/recovery.ts";
 
 /** What a handler can know of the item that it works on. */
@@ -9,7 +9,7 @@ export interface ItemContext {
   /** The path of the item's znode. */
   readonly path: string;
   /**
-   * Aborted when the lock cannot be relied on any more, or with `TIMEOUT` when `jobTimeoutMs` has passed. From then on,
+   * Aborted when the lock is lost, as the signal of a `Lease` is, or with `TIMEOUT` when `jobTimeoutMs` has passed. From then on,
    * another consumer may work on the same item. If the handler finishes in spite of a lost lock, the item is deleted
    * unless another consumer has begun.
    */
@@ -91,8 +91,8 @@ export interface ConsumeOptions<T = unknown> {
    * Default 300_000.
    */
   readonly failurePauseMsMax?: number | undefined;
-  /** When a lock counts as lost. Default `connection`. */
-  readonly lossPolicy?: LossPolicy | undefined;
+  /** @deprecated Every lease follows this rule. Leave the option out. */
+  readonly lossPolicy?: "timeout" | undefined;
 }
 
 /** The item that an event is about. */
@@ -137,15 +137,14 @@ export interface ConsumeSettings<T> extends ConsumeOptions<T> {
   readonly crashesMax: number;
   readonly failurePauseMs: number;
   readonly failurePauseMsMax: number;
-  readonly lossPolicy: LossPolicy;
 }
 
 /** @throws CoordinationError `BAD_ARGUMENTS` */
 export function consumeSettings<T>(given: ConsumeOptions<T>): ConsumeSettings<T> {
   checkOptions("consume", given, CONSUME_RULES);
-  const { signal, jobTimeoutMs, onFailure, concurrency = 1, lossPolicy = "connection" } = given;
+  const { signal, jobTimeoutMs, onFailure, concurrency = 1 } = given;
   const { attemptsMax = Number.POSITIVE_INFINITY, crashesMax = 5 } = given;
   const { failurePauseMs = 1000, failurePauseMsMax = 300_000 } = given;
   const limits = { attemptsMax, crashesMax, jobTimeoutMs, failurePauseMs, failurePauseMsMax };
-  return { signal, concurrency, onFailure, lossPolicy, ...limits };
+  return { signal, concurrency, onFailure, ...limits };
 }

@@ -9,6 +9,7 @@ import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { hasEnded } from "../support/calls.ts";
 import { problemsTo } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
+import { SessionTrust } from "../support/session-trust.ts";
 import { abortable } from "../support/waiting.ts";
 import { type Refusal, Run } from "./attempt-transactions.ts";
 import { type ConsumeOptions, type ConsumeSettings, consumeSettings, type Handler } from "./consume-options.ts";
@@ -151,6 +152,7 @@ export class Consumer<T> implements Worker<T> {
     const { name } = run;
     const isSuspect = (crashes: number) => crashes > 0 && crashes === this.settings.crashesMax - 1;
     const accepts = (crashes: number) => !isSuspect(crashes) || this.running.size === 0;
+    const onLocked = SessionTrust.of(this.host.client).beforeWrite();
     const beginning = run.begin(this.backlog.hasState(name), accepts, this.stop);
     let refusal: Refusal | undefined;
     try {
@@ -169,6 +171,7 @@ export class Consumer<T> implements Worker<T> {
       throw error;
     }
     if (refusal !== undefined) return this.onRefusal(name, refusal);
+    onLocked();
     // mutation: job-alone
     if (isSuspect(run.crashes)) this.suspect = name;
     const job = new Job(this, run);

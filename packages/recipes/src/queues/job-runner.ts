@@ -20,7 +20,7 @@ import { withCauses } from "../support/describe-error.ts";
 import { notify, problemsTo, warn } from "../support/notify.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { hasTemporaryCause } from "../support/recovery.ts";
-import { SessionTrust } from "../support/session-trust.ts";
+import { DISTRUST_TEXTS, type Distrust, SessionTrust } from "../support/session-trust.ts";
 import { jobs } from "../support/tracing.ts";
 import type { Run } from "./attempt-transactions.ts";
 import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
@@ -88,19 +88,19 @@ export class Job<T> {
   async handle(): Promise<FinishStep> {
     const { run } = this;
     const { client } = this.host;
-    const trust = this.worker.settings.lossPolicy === "timeout" ? SessionTrust.of(client) : undefined;
+    const trust = SessionTrust.of(client);
     let unwatchTrust: (() => void) | undefined;
     let ending: FinishStep;
     try {
       this.onState(run.session === client.sessionId ? client.state : "expired");
-      trust?.renew();
+      trust.renew();
       const [item] = await Promise.all([this.read(), this.watchLock()]);
-      const onUnconfirmed = () => this.lose("CONNECTION_LOSS", "the session was not confirmed in time");
-      if (trust?.isFresh === false) {
-        onUnconfirmed();
-      } else {
+      const onDistrust = (why: Distrust) => this.lose(why, DISTRUST_TEXTS[why]);
+      if (trust.isFresh) {
         // mutation: job-watches-trust
-        unwatchTrust = trust?.watch(onUnconfirmed);
+        unwatchTrust = trust.watch(onDistrust);
+      } else {
+        this.lose("CONNECTION_LOSS", "the session is not confirmed");
       }
       const cooldownEndMs = item && this.worker.cooldowns.endOf(item.data, Date.now());
       if (item === undefined || this.abort.signal.aborted) ending = () => run.release();
@@ -133,8 +133,7 @@ export class Job<T> {
     this.wasDisconnected = true;
     this.run.invalidateView();
     const ended = SESSION_ENDS.get(state);
-    if (ended !== undefined || this.worker.settings.lossPolicy === "connection")
-      this.lose(ended ?? "CONNECTION_LOSS", state);
+    if (ended !== undefined) this.lose(ended, state);
   }
 
   private async attempt(item: Item): Promise<FinishStep> {
@@ -154,6 +153,7 @@ export class Job<T> {
           await this.call(host.codec.decode(payload), context);
       });
     } catch (error) {
+      SessionTrust.of(host.client).checkClock();
       // mutation: job-interruption
       if (!this.isInterruption(error)) return this.decide(item, error, context);
       const isCrash = this.abort.signal.aborted && stalls.stop();
@@ -209,8 +209,7 @@ export class Job<T> {
     const { signal } = this.worker.settings;
     if (this.abort.signal.aborted) return true;
     const isStop = (cause: unknown) => signal?.aborted === true && cause === signal.reason;
-    // With the policies `timeout` and `session` the lock outlasts a broken connection, but the handler's own calls do
-    // not.
+    // The lock outlasts a broken connection, but the handler's own calls do not.
     const isBreak = (cause: unknown) => this.wasDisconnected && isInterruption(cause);
     return withCauses(error).some((cause) => isStop(cause) || isBreak(cause));
   }
@@ -343,24 +342,15 @@ export class Job<T> {
 
   private readonly onLockEvent = (event: WatchEvent): void => {
     if (!this.isHandling || this.abort.signal.aborted) return;
-    if (event.type === "deleted") this.onLockDeleted();
+    if (event.type === "deleted") {
+      // mutation: job-lock-deleted
+      this.lose("NO_NODE", "it was deleted");
+      return;
+    }
     // A handler continues after its consumer was stopped, and so does the watch. If the watch fails, the client has
     // ended, which `onState` reports.
-    else detached(() => this.watchLock(this.abort.signal)).catch(() => {});
+    detached(() => this.watchLock(this.abort.signal)).catch(() => {});
   };
-
-  /**
-   * A closing client learns of the deletion before its state changes. It refuses calls at once, which distinguishes the
-   * two reasons.
-   */
-  private onLockDeleted(): void {
-    this.run.invalidateView();
-    this.host.client.exists(this.run.lockPath).catch((error) => {
-      if (isCoordinationError(error, "CLOSED")) this.lose("CLOSED", "closed");
-    });
-    // mutation: job-lock-deleted
-    setTimeout(() => this.lose("NO_NODE", "it was deleted"), 0);
-  }
 
   private lose(code: CoordinationErrorCode, why: string): void {
     this.run.invalidateView();

@@ -72,7 +72,7 @@ describe("an interruption", () => {
       void server.loseNextReply({ opcode: OPCODE.setData });
       await zk.set("/q", "");
     };
-    await queue.consume(work, { signal: stop.signal, attemptsMax: 1, lossPolicy: "session" });
+    await queue.consume(work, { signal: stop.signal, attemptsMax: 1 });
     expect(events).toEqual(["started 1", "interrupted 1"]);
   });
 

@@ -2,7 +2,7 @@ import { type Client, CoordinationError, Transaction } from "@rookery/client";
 import { afterEach, beforeEach, describe, expect, it, type Mock, onTestFinished, vi } from "vitest";
 import { OPCODE, type RecipeServer, startWorld, type World } from "../../test/world.ts";
 import { jsonCodec, textCodec } from "../support/codec.ts";
-import { DelayQueue, IdQueue, type ItemContext, PriorityQueue, Queue } from "./index.ts";
+import { DelayQueue, IdQueue, PriorityQueue, Queue } from "./index.ts";
 import { frameAll } from "./layout.ts";
 
 let world: World;
@@ -346,34 +346,14 @@ describe("a consumer", () => {
     expect(await textQueue(b).size()).toBe(0);
   });
 
-  it("a consumer does not rely on its lock while its server may be cut off from the quorum", async () => {
-    const client = await newClient();
-    for (const lossPolicy of ["connection", "session"] as const) {
-      await textQueue(client).offer("a");
-      const stop = new AbortController();
-      let reason: unknown;
-      const handler = (_item: string, { signal }: ItemContext) => {
-        stop.abort();
-        client.events.emit("state", "read-only", "connected");
-        reason = signal.reason;
-      };
-      await textQueue(client).consume(handler, { lossPolicy, signal: stop.signal });
-      if (lossPolicy === "session") expect(reason).toBeUndefined();
-      else expect(reason).toMatchObject({ code: "CONNECTION_LOSS" });
-    }
-  });
-
   it("a consumer aborts the handler when its session ends because the server refused a credential", async () => {
     const client = await newClient();
     await textQueue(client).offer("a");
     let lost: AbortSignal | undefined;
-    const done = textQueue(client).consume(
-      (_item, { signal }) => {
-        lost = signal;
-        return new Promise((resolve) => signal.addEventListener("abort", resolve));
-      },
-      { lossPolicy: "session" },
-    );
+    const done = textQueue(client).consume((_item, { signal }) => {
+      lost = signal;
+      return new Promise((resolve) => signal.addEventListener("abort", resolve));
+    });
     const ended = expect(done).rejects.toMatchObject({ code: "AUTH_FAILED" });
     await vi.waitFor(() => expect(lost).toBeDefined());
     await expect(client.addAuth("none", "x")).rejects.toMatchObject({ code: "AUTH_FAILED" });
@@ -399,7 +379,7 @@ describe("a consumer", () => {
           tried = vi.spyOn(a, "sync");
           throw new Error("bad");
         },
-        { onFailure: () => decision, failurePauseMs: 0, lossPolicy: "session", signal: stop.signal },
+        { onFailure: () => decision, failurePauseMs: 0, signal: stop.signal },
       );
       const ended = expect(done).resolves.toBeUndefined();
       await vi.waitFor(() => expect(tried).toHaveBeenCalled());
@@ -518,7 +498,7 @@ describe("a consumer", () => {
         await server.expireSession(client.sessionId);
         if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
       },
-      { signal: stop.signal, lossPolicy: "session" },
+      { signal: stop.signal },
     );
     expect(await queue.size()).toBe(0);
     expect(await locks(client)).toEqual([]);
@@ -527,24 +507,22 @@ describe("a consumer", () => {
   it("a consumer keeps its lock across a broken connection, which only the policy `connection` counts as a loss", async () => {
     const client = await newClient();
     const queue = textQueue(client);
-    for (const lossPolicy of ["connection", "session"] as const) {
-      await queue.offer("a");
-      const stop = new AbortController();
-      let wasAborted: boolean | undefined;
-      let runs = 0;
-      await queue.consume(
-        async (_item, { signal }) => {
-          runs++;
-          stop.abort();
-          const { connections } = client.stats;
-          await server.dropConnections();
-          await vi.waitFor(() => expect(client.stats.connections).toBe(connections + 1));
-          wasAborted = signal.aborted;
-        },
-        { signal: stop.signal, lossPolicy },
-      );
-      expect([runs, wasAborted, await queue.size()]).toEqual([1, lossPolicy === "connection", 0]);
-    }
+    await queue.offer("a");
+    const stop = new AbortController();
+    let wasAborted: boolean | undefined;
+    let runs = 0;
+    await queue.consume(
+      async (_item, { signal }) => {
+        runs++;
+        stop.abort();
+        const { connections } = client.stats;
+        await server.dropConnections();
+        await vi.waitFor(() => expect(client.stats.connections).toBe(connections + 1));
+        wasAborted = signal.aborted;
+      },
+      { signal: stop.signal },
+    );
+    expect([runs, wasAborted, await queue.size()]).toEqual([1, false, 0]);
   });
 
   it("a consumer requeues, releases or deletes a failed item, as `onFailure` decides", async () => {

@@ -11,7 +11,7 @@ import { watchedChildren } from "../support/children.ts";
 import { afterEarlierCalls, readInOrder } from "../support/run-serially.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { readState, type StoredState, statePath } from "./attempt-record.ts";
-import { Backlog } from "./backlog.ts";
+import { Backlog, type Next } from "./backlog.ts";
 import { ItemInDoubtError } from "./item-in-doubt.ts";
 import { frameAll, prefixOf } from "./layout.ts";
 import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./queue-context.ts";
@@ -39,6 +39,8 @@ export class Taker<T> {
   private locked: ReadonlySet<string> = new Set();
   /** The queue's Stat from before `items` were last brought up to date. Undefined if they must be listed. */
   private known: Stat | undefined;
+  /** The items that calls of this object are taking. A new listing has them too. */
+  private readonly taking = new Set<string>();
   /** What the names of the items begin with: one for each priority in use. */
   private prefixes: readonly string[] = [];
 
@@ -114,11 +116,14 @@ export class Taker<T> {
     const refusals: unknown[] = [];
     let hasLost = false;
     for (;;) {
-      const next = this.items.next(Date.now(), (each) => this.locked.has(each));
+      const next = this.next();
       if (next.name === undefined) return { item: undefined, dueInMs: next.dueInMs, hasLost, refusals };
+      const { name } = next;
+      this.taking.add(name);
+      using _ = { [Symbol.dispose]: () => void this.taking.delete(name) };
       // Calls that run at the same time go for different items.
-      this.items.delete(next.name);
-      const found = await this.readIfDue(next.name, refusals, signal);
+      this.items.delete(name);
+      const found = await this.readIfDue(name, refusals, signal);
       if (found === undefined) continue;
       const [payload, ...rest] = layout.unframe(found.data);
       const item = payload === undefined ? undefined : { value: codec.decode(payload) };
@@ -131,6 +136,15 @@ export class Taker<T> {
       this.items.add(found.name);
       this.locked = new Set([...this.locked, found.name]);
     }
+  }
+
+  /** Prefers an item that no other call is taking. Under overload, the calls would otherwise only fail each other. */
+  private next(): Next {
+    const { items, locked, taking } = this;
+    // mutation: takers-keep-apart
+    const next = items.next(Date.now(), (each) => locked.has(each) || taking.has(each));
+    // The other call may give up, and nothing would wake this one then.
+    return next.name === undefined && taking.size > 0 ? items.next(Date.now(), (each) => locked.has(each)) : next;
   }
 
   private async list(bell: Bell | undefined, signal: AbortSignal): Promise<void> {

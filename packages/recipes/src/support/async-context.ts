@@ -5,8 +5,8 @@
  * So work that outlives a call, or serves several calls, runs {@link detached}. A function of the program that such
  * work calls is bound to the context of the call that passed it.
  *
- * **Invariant**: a change of the context never changes who may re-enter a lock. So the work that a holder has started
- * gets its lock, and other work does not, even if it calls a listener that the holder has added.
+ * **Invariant**: a change of the context never changes which holders of locks the code descends from. So only work that
+ * a holder has started is warned of waiting for it, and not a listener that the holder has merely added.
  */
 import { AsyncResource } from "node:async_hooks";
 import { withPresentHolders } from "../locks/holder-context.ts";

@@ -29,7 +29,6 @@ export const INFINITY: Rule = { must: "Infinity", allows: (value) => value === N
 export const NUMBER: Rule = { must: "a number", allows: (value) => typeof value === "number" && !Number.isNaN(value) };
 export const CODEC: Rule = withMethods("a codec, with encode and decode", "encode", "decode");
 export const STRATEGY: Rule = withMethods("a strategy, such as strategies.roundRobin()", "choose");
-export const LOSS_POLICY: Rule = rules.oneOf("connection", "timeout", "session");
 /**
  * For a call without a time limit. `timeoutMs` is ignored, so that one `WaitOptions` can serve all calls. `timeout` is
  * refused, since no call has it.

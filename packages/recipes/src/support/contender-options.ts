@@ -1,7 +1,5 @@
 /** Options that locks and elections share. */
-import { type Acl, type OptionRules, rules } from "@rookery/client";
-import { LOSS_POLICY } from "./checks.ts";
-import type { LossPolicy } from "./lease.ts";
+import { type Acl, type OptionRules, type Rule, rules } from "@rookery/client";
 
 /** Options of a holder or contender and its znodes. */
 export interface ContenderOptions {
@@ -9,15 +7,24 @@ export interface ContenderOptions {
   readonly id?: string | undefined;
   /** The ACL of the znodes. Default: the client's. */
   readonly acl?: readonly Acl[] | undefined;
-  /** Default `connection`. */
-  readonly lossPolicy?: LossPolicy | undefined;
+  /** @deprecated Every lease follows this rule. Leave the option out. */
+  readonly lossPolicy?: "timeout" | undefined;
 }
 
 export interface CheckedContender {
   readonly id: string;
   readonly acl: readonly Acl[] | undefined;
-  readonly lossPolicy: LossPolicy;
 }
+
+/** The rule of an option that has one value left. The message of any other value has the upgrade step. */
+export function onlyValue(value: unknown, upgradeStep: string): Rule {
+  return { must: `left out. ${upgradeStep}`, allows: (given) => given === value };
+}
+
+export const LOSS_POLICY = onlyValue(
+  "timeout",
+  "Every lease now survives a reconnect, and ends before its session can expire. For longer outages, raise sessionTimeoutMs",
+);
 
 export const CONTENDER_RULES: OptionRules<ContenderOptions> = {
   id: rules.string,
@@ -26,6 +33,6 @@ export const CONTENDER_RULES: OptionRules<ContenderOptions> = {
 };
 
 /** Fills in the defaults. */
-export function contenderOptions({ id = "", acl, lossPolicy = "connection" }: ContenderOptions): CheckedContender {
-  return { id, acl, lossPolicy };
+export function contenderOptions({ id = "", acl }: ContenderOptions): CheckedContender {
+  return { id, acl };
 }

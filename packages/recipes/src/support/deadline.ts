@@ -5,6 +5,7 @@
 import { CoordinationError } from "@rookery/client";
 
 export interface Deadline {
+  readonly timeoutMs: number;
   /** By `performance.now`. It is infinite once the call has ended, and negative once it has timed out. */
   endMs: number;
   /** Aborts the call's signal with `TIMEOUT`. */

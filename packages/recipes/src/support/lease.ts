@@ -6,7 +6,8 @@
  * notice in time, since its process was paused or the network was slow. Send the token along with each write, and let
  * the resource refuse a token that is lower than one it has seen.
  */
-import type { Zxid } from "@rookery/client";
+import { CoordinationError, type Zxid } from "@rookery/client";
+import { messageOf } from "./describe-error.ts";
 import type { WaitOptions } from "./waiting.ts";
 
 export interface Lease extends AsyncDisposable {
@@ -18,9 +19,16 @@ export interface Lease extends AsyncDisposable {
    */
   readonly token: Zxid;
   /**
-   * Aborted as soon as the lease can no longer be relied on, see {@link LossPolicy}, or when it has been released. Its
-   * reason is a CoordinationError: `CONNECTION_LOSS`, `SESSION_EXPIRED`, `CLOSED`, `NO_NODE` if somebody deleted the
-   * znode, and `ABORTED` for a release. A lost lease never becomes good again: release it, and acquire another.
+   * Aborted before anybody else can hold the lease. A reconnect does not abort it. Its reason is a CoordinationError:
+   *
+   * - `CONNECTION_LOSS`: the servers have not confirmed the session for two thirds of its timeout, so they may soon
+   *   expire it. An outage or a blocked event loop of up to half the timeout is survived.
+   * - `CLOSED`: the client or the recipe is being closed.
+   * - `ABORTED`: the lease is being released.
+   * - `NO_NODE`, `SESSION_EXPIRED`: somebody else has deleted the znode or ended the session. The holder can learn of
+   *   that only afterwards.
+   *
+   * A lost lease never becomes good again: release it, and acquire another.
    */
   readonly signal: AbortSignal;
   /**
@@ -42,16 +50,16 @@ export interface Work {
 }
 
 /**
- * When a lease counts as lost:
- *
- * - `connection`: as soon as the connection breaks, since the session may have expired. This is safe, but each restart
- *   of the client's server ends the lease.
- * - `timeout`: when the servers have not confirmed the session for two thirds of its timeout, which is before they can
- *   expire it. This is safe too, and the lease survives a reconnect. An outage or a blocked event loop of up to half
- *   the timeout does not end it. The client sends a `sync` ten times per timeout while it has such a lease. A znode
- *   that somebody deletes during an outage is noticed after the reconnect. The reason of the loss is `CONNECTION_LOSS`.
- * - `session`: when the session has ended. Short breaks do no harm. But the servers may end the session, and grant the
- *   lease to another client, some time before this client learns of it. Use this only for work that a fencing token
- *   protects, or that may be done twice.
+ * The work under a lease has returned, but the lease was lost before. So another holder may have worked at the same
+ * time. The code is `LEASE_LOST`, and `cause` is the reason of the loss.
  */
-export type LossPolicy = "connection" | "timeout" | "session";
+export class LeaseLostError<T = unknown> extends CoordinationError {
+  /** What the work has returned. */
+  readonly result: T;
+
+  constructor(path: string, result: T, cause: unknown) {
+    const text = `${path}: the lease was lost before its work ended: ${messageOf(cause)}`;
+    super("LEASE_LOST", text, { path, cause, outcome: "unknown" });
+    this.result = result;
+  }
+}

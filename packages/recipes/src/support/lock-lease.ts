@@ -1,8 +1,8 @@
 /** The lease of a ticket that has reached the front of its queue. */
-import { CoordinationError, offAbort, onAbort, type SessionState, type Zxid } from "@rookery/client";
+import { CoordinationError, isCoordinationError, offAbort, onAbort, type Zxid } from "@rookery/client";
 import { awaitCleanUp } from "./await-clean-up.ts";
-import type { Lease, LossPolicy } from "./lease.ts";
-import { SessionTrust } from "./session-trust.ts";
+import type { Lease } from "./lease.ts";
+import { DISTRUST_TEXTS, type Distrust, SessionTrust } from "./session-trust.ts";
 import type { Ticket } from "./ticket.ts";
 import { checkWait, type WaitOptions } from "./waiting.ts";
 
@@ -17,22 +17,15 @@ export interface LockLease extends Lease {
 
 export class Hold implements LockLease {
   protected readonly ticket: Ticket;
-  protected readonly lossPolicy: LossPolicy;
+  private readonly trust: SessionTrust;
   private readonly ended = new AbortController();
   private readonly unwatchTrust: (() => void) | undefined;
 
-  /** Undefined if the lease could not be relied on from the beginning. */
-  static of(ticket: Ticket, lossPolicy: LossPolicy): Hold | undefined {
-    return isReliable(ticket, lossPolicy) ? new Hold(ticket, lossPolicy) : undefined;
-  }
-
-  constructor(ticket: Ticket, lossPolicy: LossPolicy) {
+  constructor(ticket: Ticket) {
     this.ticket = ticket;
-    this.lossPolicy = lossPolicy;
-    const { client } = ticket.queue;
-    if (lossPolicy === "connection") client.events.on("state", this.onState);
-    this.unwatchTrust = lossPolicy === "timeout" ? SessionTrust.of(client).watch(this.onUnconfirmed) : undefined;
+    this.trust = SessionTrust.of(ticket.queue.client);
     onAbort(ticket.signal, this.onOver);
+    this.unwatchTrust = this.trust.watch(this.onDistrust);
   }
 
   get path(): string {
@@ -44,11 +37,18 @@ export class Hold implements LockLease {
   }
 
   get signal(): AbortSignal {
+    // mutation: lease-reads-clock
+    this.trust.checkClock();
     return this.ended.signal;
   }
 
   get revocation(): AbortSignal {
     return this.ticket.revocation;
+  }
+
+  /** The error if the release has found that the znode was deleted before. */
+  get lateLoss(): CoordinationError | undefined {
+    return this.ticket.lateLoss;
   }
 
   async release(options?: WaitOptions): Promise<void> {
@@ -67,7 +67,6 @@ export class Hold implements LockLease {
 
   /** Ends the lease here, since it cannot be relied on any more. The znode stays until the release. */
   end(reason: CoordinationError): void {
-    this.ticket.queue.client.events.off("state", this.onState);
     this.unwatchTrust?.();
     offAbort(this.ticket.signal, this.onOver);
     this.ended.abort(reason);
@@ -75,28 +74,41 @@ export class Hold implements LockLease {
 
   private readonly onOver = (): void => this.end(this.ticket.signal.reason);
 
-  private readonly onUnconfirmed = (): void => {
+  private readonly onDistrust = (why: Distrust): void => {
     const { path } = this;
-    const text = `${path}: the session was not confirmed for two thirds of its timeout, and may end`;
-    this.end(new CoordinationError("CONNECTION_LOSS", text, { path }));
-  };
-
-  private readonly onState = (state: SessionState): void => {
-    if (state === "connected") return;
-    const { path } = this;
-    this.end(new CoordinationError("CONNECTION_LOSS", `${path}: the connection broke, the session may end`, { path }));
+    this.end(new CoordinationError(why, `${path}: ${DISTRUST_TEXTS[why]}`, { path }));
   };
 }
 
+/** Undefined if the lease could not be relied on from the beginning. Ask again after the reply to another request. */
+export function holdOf(ticket: Ticket): Hold | undefined {
+  return isReliable(ticket) ? unlessEnded(new Hold(ticket)) : undefined;
+}
+
+/** The lease of a client that is being closed ends as it begins. */
+export function unlessEnded<H extends Hold>(hold: H): H | undefined {
+  return hold.signal.aborted ? undefined : hold;
+}
+
 /** Whether a lease on this ticket can be relied on now. If not, ask again after the reply to another request. */
-export function isReliable({ queue: { client }, signal }: Ticket, lossPolicy: LossPolicy): boolean {
+export function isReliable({ queue: { client }, signal }: Ticket): boolean {
   if (signal.aborted) {
     return false;
-  }
-  if (lossPolicy !== "timeout") {
-    return lossPolicy === "session" || client.state === "connected";
   }
   const trust = SessionTrust.of(client);
   trust.renew();
   return trust.isFresh;
+}
+
+/** Why a lease was lost. Undefined while it is held, and if its holder has given it up. */
+export function lossOf(lease: Lease): unknown {
+  const { aborted, reason } = lease.signal;
+  if (aborted && !isCoordinationError(reason, "ABORTED")) {
+    return reason;
+  }
+  if (lease instanceof Hold) {
+    return lease.lateLoss;
+  }
+  const parts = "leases" in lease ? (lease.leases as readonly Lease[]) : [];
+  return parts.map(lossOf).find((loss) => loss !== undefined);
 }

@@ -1,17 +1,33 @@
-/** Runs a client's calls that share a name one after the other, in call order. */
-
-import type { Client } from "@rookery/client";
+/**
+ * Runs a client's calls that share a name one after the other, in call order.
+ *
+ * Under overload each call would get its turn just before its timeout, and none would finish. So a call is refused if
+ * others wait behind it, and it has less than twice the time left that recent calls took.
+ */
+import { type Client, CoordinationError } from "@rookery/client";
 import { upToDate } from "./calls.ts";
+import { deadlines, msLeft } from "./deadline.ts";
+import { earlyMsMax } from "./waiter-load-shedding.ts";
 import { abortable } from "./waiting.ts";
 
-/** The last call for each name, by session. Clients of different namespaces have the same session. */
-const lastCalls = new WeakMap<Client["events"], Map<string, Promise<unknown>>>();
+/** A slow call counts this much less with each later one. It outweighs the reads between writes, which take no time. */
+const SERVICE_DECAY = 0.8;
+
+interface Line {
+  /** The end of the last call. */
+  last: Promise<unknown> | undefined;
+  /** How long the slower of the recent successful calls have run, in milliseconds. */
+  serviceMs: number;
+}
+
+/** The calls of each name, by session. Clients of different namespaces have the same session. */
+const lines = new WeakMap<Client["events"], Map<string, Line>>();
 
 /**
  * Runs `act` when all earlier calls with this name have ended. It is skipped if its caller gives up.
  *
  * @param name - Unique within the client's namespace.
- * @throws What `act` throws; the signal's reason.
+ * @throws What `act` throws; the signal's reason; CoordinationError `TIMEOUT` under overload.
  */
 export async function runSerially<T>(
   client: Client,
@@ -19,23 +35,37 @@ export async function runSerially<T>(
   signal: AbortSignal,
   act: () => Promise<T>,
 ): Promise<T> {
-  const all = lastCalls.get(client.events) ?? new Map<string, Promise<unknown>>();
-  lastCalls.set(client.events, all);
+  const all = lines.get(client.events) ?? new Map<string, Line>();
+  lines.set(client.events, all);
   const key = `${client.chroot}${name}`;
-  const turn = all.get(key);
-  const run = async () => {
+  const line = all.get(key) ?? { last: undefined, serviceMs: 0 };
+  all.set(key, line);
+  const turn = line.last;
+  const run = async (): Promise<T> => {
     if (turn !== undefined) await turn;
     signal.throwIfAborted();
-    return act();
+    // mutation: serial-sheds
+    if (turn !== undefined && line.last !== end) refuseIfLate(name, signal, 2 * line.serviceMs);
+    const startMs = performance.now();
+    const result = await act();
+    line.serviceMs = Math.max(performance.now() - startMs, SERVICE_DECAY * line.serviceMs);
+    return result;
   };
   const done = run();
   const end = done.catch(() => {});
-  all.set(key, end);
+  line.last = end;
   void end.then(() => {
-    if (all.get(key) === end) all.delete(key);
+    if (line.last === end) all.delete(key);
   });
   if (turn !== undefined) await abortable(turn, signal);
   return done;
+}
+
+function refuseIfLate(name: string, signal: AbortSignal, neededMs: number): void {
+  const timeoutMs = deadlines.get(signal)?.timeoutMs;
+  if (timeoutMs === undefined || msLeft(signal) >= Math.min(neededMs, earlyMsMax(timeoutMs))) return;
+  const text = `${name}: the call would probably take longer than ${timeoutMs} ms, since too many calls wait`;
+  throw new CoordinationError("TIMEOUT", text);
 }
 
 /**
@@ -59,5 +89,5 @@ export function afterEarlierCalls(client: Client, name: string, signal: AbortSig
 
 /** Whether a call with this name has not ended. */
 export function isRunning(client: Client, name: string): boolean {
-  return lastCalls.get(client.events)?.has(`${client.chroot}${name}`) === true;
+  return lines.get(client.events)?.has(`${client.chroot}${name}`) === true;
 }

@@ -23,12 +23,13 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { detached } from "./async-context.ts";
-import { connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.ts";
+import { cleanUp, connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.ts";
 import { findHolder } from "./contenders.ts";
 import { enter, Place } from "./create-sequencer.ts";
 import { provesTurn, readParent, skipFastPathOnce } from "./fast-path.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
+import { SessionTrust } from "./session-trust.ts";
 import { childPath, isReader } from "./ticket-names.ts";
 import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";
 import type { Standing } from "./waiter-load-shedding.ts";
@@ -52,6 +53,8 @@ export interface Queue {
   readonly isTry?: boolean | undefined;
   /** Whether a ticket may get the turn in the round trip of its create: see `fast-path.ts`. */
   readonly hasFastPath?: boolean | undefined;
+  /** See {@link Standing}. */
+  readonly isHeldSince?: Standing["queue"]["isHeldSince"];
   /** Creates the path when a ticket finds it missing. By default it becomes a container without data. */
   readonly createPath?: (() => Promise<void>) | undefined;
 }
@@ -70,6 +73,8 @@ export class Ticket implements OwnTicket, Standing {
   isNext = false;
   /** Set before the znode is exchanged for a reader's. */
   isDowngrading = false;
+  /** Set if {@link leave} has found that somebody else had deleted the znode. */
+  lateLoss: CoordinationError | undefined;
   private readonly tracker: TicketTracker;
   private readonly over = new AbortController();
   private readonly asked = new AbortController();
@@ -93,7 +98,9 @@ export class Ticket implements OwnTicket, Standing {
     const options = { mode: "ephemeral", sequential: true, acl, parents, signal, leftovers } as const;
     let parent: Promise<Stat | undefined> | undefined;
     let mayBeFree = false;
+    let onApplied = () => {};
     const send = (isAlone: boolean) => {
+      onApplied = SessionTrust.of(client).beforeWrite();
       const creating = protectedCreate(client, path, name, id, options);
       mayBeFree = hasFastPath && isAlone && TicketTracker.of(client, path) === undefined;
       parent = mayBeFree ? readParent(queue, signal) : undefined;
@@ -117,6 +124,8 @@ export class Ticket implements OwnTicket, Standing {
       },
       discard: (created) => (leftovers ?? new Leftovers()).remove(() => deleteGuaranteed(client, created.path)),
       admit: (created) => {
+        // mutation: create-confirms
+        onApplied();
         const ticket = new Ticket(queue, created, place.rank);
         ticket.wasAlone = parent?.then((stat) => provesTurn(stat, created.stat));
         ticket.candidate = mayBeFree ? created.stat : undefined;
@@ -232,7 +241,7 @@ export class Ticket implements OwnTicket, Standing {
    * again.
    */
   leave(): Promise<void> {
-    this.left ??= deleteGuaranteed(this.queue.client, this.path).then(
+    this.left ??= this.deleteZnode().then(
       () => this.tracker.onDeleted(this.name),
       (error) => {
         this.left = undefined;
@@ -249,6 +258,22 @@ export class Ticket implements OwnTicket, Standing {
    */
   leaveSoon(): void {
     (this.queue.leftovers ?? new Leftovers()).remove(() => this.leave());
+  }
+
+  private deleteZnode(): Promise<void> {
+    const { path } = this;
+    const { client } = this.queue;
+    let tries = 0;
+    return cleanUp(client, async () => {
+      // A later try may miss the znode because an earlier one has deleted it.
+      const isFirst = tries++ === 0 && !this.signal.aborted;
+      try {
+        await client.delete(path, { expectedCodes });
+      } catch (error) {
+        if (!isCoordinationError(error, "NO_NODE")) throw error;
+        if (isFirst) this.lateLoss = deletedError(path);
+      }
+    });
   }
 
   /** Whether the ticket has the turn without a further reply. @throws The error of a watch that has failed already. */
@@ -314,7 +339,7 @@ export class Ticket implements OwnTicket, Standing {
   };
 
   private onGone(): CoordinationError {
-    const error = new CoordinationError("NO_NODE", `${this.path} was deleted`, { path: this.path });
+    const error = deletedError(this.path);
     this.end(error);
     return error;
   }
@@ -368,6 +393,10 @@ async function eitherAborted(...signals: readonly AbortSignal[]): Promise<void> 
   const unfollow = follow(woken, signals);
   await aborted(woken.signal);
   unfollow();
+}
+
+function deletedError(path: string): CoordinationError {
+  return new CoordinationError("NO_NODE", `${path} was deleted`, { path });
 }
 
 function expired(path: string): CoordinationError {

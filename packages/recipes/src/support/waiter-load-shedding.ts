@@ -8,18 +8,24 @@
  * unchanged, and clients need not agree on anything. But a session that calls only once never learns of an overload.
  *
  * One slow holder also makes callers time out. But leaving early gains nothing then, and fails callers whom its release
- * would have served. So a timeout does not count if the caller was next, or if the ticket that was first shortly before
- * is still there. In an overloaded queue, no ticket is first for that long.
+ * would have served. So a timeout does not count if the ticket that was first shortly before is still there. In an
+ * overloaded queue, no ticket is first for that long. Being next proves nothing: there, each caller is at its timeout.
  *
  * **Invariant**: only a caller that has waited for its whole timeout counts as a sign of overload. So giving up early
  * cannot sustain itself.
  */
-import type { Client } from "@rookery/client";
+import type { Client, Zxid } from "@rookery/client";
 import { queueKey } from "./queue-key.ts";
 
 /** A ticket, as far as its session knows its queue. */
 export interface Standing {
-  readonly queue: { readonly client: Client; readonly path: string };
+  readonly queue: {
+    readonly client: Client;
+    readonly path: string;
+    /** For a queue whose holders are elsewhere: whether the same ones have kept the lock since this zxid. */
+    readonly isHeldSince?: ((zxid: Zxid) => Promise<boolean>) | undefined;
+  };
+  readonly token: Zxid;
   /** How many tickets the queue has. */
   readonly crowd: number;
   /** Whether at most the holder is ahead. */
@@ -63,6 +69,11 @@ export function lookUpAfterMs(timeoutMs: number): number {
   return Math.max(timeoutMs / 2, timeoutMs - HOLDER_LOOKUP_MS);
 }
 
+/** How long before its timeout a call may be refused. */
+export function earlyMsMax(timeoutMs: number): number {
+  return Math.min(timeoutMs * SHARE_MAX, EARLY_MS_MAX);
+}
+
 export class Patience {
   /** The call's newest ticket in each queue, by path. A MultiLock has several. */
   private readonly tickets = new Map<string, Standing>();
@@ -75,7 +86,7 @@ export class Patience {
 
   /** Calls `giveUp` if the call should leave its queue before its timeout. The returned function ends that. */
   supervise(timeoutMs: number, giveUp: () => void): () => void {
-    const earlyMs = Math.min(timeoutMs * SHARE_MAX, EARLY_MS_MAX);
+    const earlyMs = earlyMsMax(timeoutMs);
     const soonestMs = timeoutMs - earlyMs;
     const draw = () => {
       const ticket = this.crowded();
@@ -95,6 +106,7 @@ export class Patience {
     };
     const lookUp = async () => {
       const ticket = this.crowded();
+      if (ticket?.queue.isHeldSince !== undefined) return;
       // A distant or busy server does not answer before the timeout.
       // mutation: overload-not-distant
       this.holder = ticket?.listedFirst;
@@ -113,13 +125,15 @@ export class Patience {
   /** Records that the call has waited for its whole timeout. */
   onTimeout(timeoutMs: number): void {
     const ticket = this.crowded();
-    // mutation: overload-not-next
-    if (ticket === undefined || ticket.isNext) return;
+    if (ticket === undefined) return;
     const { holder } = this;
     const note = () => noteOverload(ticket, timeoutMs);
+    // mutation: overload-not-leases
+    const isHeld = ticket.queue.isHeldSince?.(ticket.token);
+    const isSlow = isHeld ?? (holder === undefined ? undefined : ticket.isQueued(holder));
     // mutation: overload-not-holder
-    if (holder === undefined) note();
-    else ticket.isQueued(holder).then((isSlow) => isSlow || note(), note);
+    if (isSlow === undefined) note();
+    else isSlow.then((is) => is || note(), note);
   }
 
   /** A call that is served in half of the time in which another was not shows that the overload is over. */

@@ -22,9 +22,9 @@ export interface WaitOptions {
   /**
    * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`, and is granted nothing.
    * Default: no limit. Calls that release, leave or close have one of their own. A write in flight that must not be
-   * repeated, as of `offer`, gets 250 ms more for its reply.
+   * repeated, as of `offer`, gets 250 ms more for its reply, and that of `take` a session timeout.
    *
-   * When more callers come than a lock can serve, some fail early, which keeps the lock serving: a call with 5 s may
+   * When more callers come than a recipe can serve, some fail early, which keeps it serving: a call with 5 s may
    * fail after 4 s. It loses at most a second, and at most 40% of its time. A `signal` has no such protection.
    */
   readonly timeoutMs?: number | undefined;
@@ -105,6 +105,7 @@ async function limited<T>(
 /** Aborts `limits` when the time is over. The returned function ends that. */
 function startClock(what: string, timeoutMs: number, limits: AbortController, patience?: Patience): () => void {
   const deadline: Deadline = {
+    timeoutMs,
     endMs: endOf(timeoutMs),
     expire() {
       deadline.endMs = Number.NEGATIVE_INFINITY;
