@@ -1,8 +1,9 @@
 /**
  * Runs a client's calls that share a name one after the other, in call order.
  *
- * Under overload each call would get its turn just before its timeout, and none would finish. So a call is refused if
- * others wait behind it, and it has less than twice the time left that recent calls took.
+ * Under overload each call would get its turn just before its timeout, and none would finish. So once a call has timed
+ * out in its turn, a call is refused if others wait behind it, and it has less than twice the time left that recent calls
+ * took. That ends when no call waits any more.
  */
 import { type Client, CoordinationError } from "@rookery/client";
 import { upToDate } from "./calls.ts";
@@ -18,6 +19,8 @@ interface Line {
   last: Promise<unknown> | undefined;
   /** How long the slower of the recent successful calls have run, in milliseconds. */
   serviceMs: number;
+  /** Whether a call has timed out after it began. */
+  isOverloaded: boolean;
 }
 
 /** The calls of each name, by session. Clients of different namespaces have the same session. */
@@ -38,18 +41,23 @@ export async function runSerially<T>(
   const all = lines.get(client.events) ?? new Map<string, Line>();
   lines.set(client.events, all);
   const key = `${client.chroot}${name}`;
-  const line = all.get(key) ?? { last: undefined, serviceMs: 0 };
+  const line = all.get(key) ?? { last: undefined, serviceMs: 0, isOverloaded: false };
   all.set(key, line);
   const turn = line.last;
   const run = async (): Promise<T> => {
     if (turn !== undefined) await turn;
     signal.throwIfAborted();
     // mutation: serial-sheds
-    if (turn !== undefined && line.last !== end) refuseIfLate(name, signal, 2 * line.serviceMs);
+    if (turn !== undefined && line.isOverloaded && line.last !== end) refuseIfLate(name, signal, 2 * line.serviceMs);
     const startMs = performance.now();
-    const result = await act();
-    line.serviceMs = Math.max(performance.now() - startMs, SERVICE_DECAY * line.serviceMs);
-    return result;
+    try {
+      const result = await act();
+      line.serviceMs = Math.max(performance.now() - startMs, SERVICE_DECAY * line.serviceMs);
+      return result;
+    } catch (error) {
+      line.isOverloaded ||= msLeft(signal) <= 0;
+      throw error;
+    }
   };
   const done = run();
   const end = done.catch(() => {});
