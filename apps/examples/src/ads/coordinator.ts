@@ -1,5 +1,5 @@
 /** The elected coordinator keeps the assignment in step with the live nodes. */
-import { type Client, formatZxid, isCoordinationError, TransactionError } from "@rookery/client";
+import { type Client, formatZxid, isCoordinationError, isTransient, retry, TransactionError } from "@rookery/client";
 import { LeaderLatch, type Lease, type ServiceCache } from "@rookery/recipes";
 import { type Assignment, assign, decodeAssignment, encodeAssignment, moved } from "./assignment.ts";
 import { Bell } from "./bell.ts";
@@ -53,7 +53,9 @@ async function coordinate(options: CoordinatorOptions, lease: Lease): Promise<vo
     await nodes.ready({ signal: ended });
     for (;;) {
       const names = nodes.instances.filter(({ enabled }) => enabled).map((instance) => instance.id);
-      const written = await reassign(client, paths.assignment, lease, names, ended);
+      // The lease outlasts a broken connection. A repetition is safe, since it reads the assignment first.
+      const again = { retries: Number.POSITIVE_INFINITY, when: isTransient, signal: ended };
+      const written = await retry(() => reassign(client, paths.assignment, lease, names, ended), again);
       if (written !== undefined) {
         const { generation, owners, movedSlots } = written;
         out(`${id}: generation ${generation}: ${owners.length} slots over ${names.join(", ")}; ${movedSlots} moved`);
