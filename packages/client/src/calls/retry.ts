@@ -16,8 +16,8 @@ export interface RetryOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * Decides which errors are worth another try. By default those are the errors that {@link isTransient} names, except
-   * for a write that may have been applied (`outcome` is `unknown`). Give `isTransient` only if `act` finds out what the
-   * try before it did.
+   * for a write that may have been applied (`outcome` is `unknown`). Give `isTransient` only if `act` finds out what
+   * the try before it did.
    */
   readonly when?: ((error: unknown) => boolean) | undefined;
 }

@@ -71,7 +71,8 @@ export interface ConnectOptions {
   readonly replyBytesMax?: number | undefined;
   /**
    * Repeats a request that fails with `CONNECTION_LOSS` or `THROTTLED`, unless it is a write that may have been
-   * applied. A write is repeated only while no later call has been made, so that writes keep their order. Default: nothing is repeated.
+   * applied. A write is repeated only while no later call has been made, so that writes keep their order. Default:
+   * nothing is repeated.
    */
   readonly retry?: RetryPolicy | undefined;
   /**

@@ -194,9 +194,9 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   /**
    * Resolves when there are values.
    *
-   * @throws CoordinationError `BAD_ARGUMENTS` if a stored value is not allowed, or one without a default is missing: the
-   *   message says which. The configuration is followed all the same, and there are values as soon as that value has been stored.
-   *   `TIMEOUT`, `ABORTED`, `CLOSED` …
+   * @throws CoordinationError `BAD_ARGUMENTS` if a stored value is not allowed, or one without a default is missing:
+   *   the message says which. The configuration is followed all the same, and there are values as soon as that value
+   *   has been stored. `TIMEOUT`, `ABORTED`, `CLOSED` …
    */
   ready(options: WaitOptions = {}): Promise<void> {
     this.isAwaited = true;

@@ -209,7 +209,8 @@ export class Taker<T> {
   /**
    * Deletes an item, or replaces its data with `rest`. Returns false if another client holds its lock or took it first.
    *
-   * @param taken - What the caller gets. It is lost unless the outcome is known, so the wait for that outlasts `signal`.
+   * @param taken - What the caller gets. It is lost unless the outcome is known, so the wait for that outlasts
+   *   `signal`.
    */
   private async replace(
     found: Found,

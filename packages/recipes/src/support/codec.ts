@@ -43,9 +43,9 @@ export const textCodec: Codec<string> = {
 };
 
 /**
- * JSON: plain objects, arrays, strings, finite numbers, booleans and null. Any other value, such as a `Set` or a `Date`,
- * is refused, and so is stored data with a number that would be rounded. A property that is undefined is left out.
- * Nothing checks that the data really has the type `T`.
+ * JSON: plain objects, arrays, strings, finite numbers, booleans and null. Any other value, such as a `Set` or a
+ * `Date`, is refused, and so is stored data with a number that would be rounded. A property that is undefined is left
+ * out. Nothing checks that the data really has the type `T`.
  */
 export function jsonCodec<T>(): Codec<T> {
   return {
