@@ -47,6 +47,7 @@ const SERVER_CODES = {
  * - `REQUEST_TOO_LARGE`, `REPLY_TOO_LARGE`: the frame is above `requestBytesMax` or `replyBytesMax`.
  * - `PROTOCOL_ERROR`: the server broke ZooKeeper's protocol; the session is closed.
  * - `BAD_ARGUMENTS`: a path, an option or a connect string is malformed; nothing was sent. Servers send this code, too.
+ * - `LEASE_LOST`: a recipe's lease was lost before the work under it had ended.
  * - `UNKNOWN`: the server sent an error number that has no name; the message has the number.
  */
 export type CoordinationErrorCode =
@@ -57,6 +58,7 @@ export type CoordinationErrorCode =
   | "REQUEST_TOO_LARGE"
   | "REPLY_TOO_LARGE"
   | "PROTOCOL_ERROR"
+  | "LEASE_LOST"
   | "UNKNOWN";
 
 /**
@@ -131,6 +133,11 @@ const OUTCOME_UNKNOWN_CODES: ReadonlySet<CoordinationErrorCode> = new Set([
   "UNKNOWN",
 ]);
 
+/** The reply does not say why a write is denied, and this cause is the one that a user would not suspect. */
+const DATA_AT_CONTAINER =
+  "If a recipe, such as a Mutex, Locks or a LeaderLatch, has created it as its path or a parent, it is a container " +
+  "that takes no data: create the znode before the lock, or give the recipe a path of its own";
+
 /** The error for a number in a reply. */
 export function serverError(
   err: number,
@@ -146,7 +153,9 @@ export function serverError(
       ? `error ${err}`
       : code === "NO_NODE" && operation === "create" && path !== undefined
         ? missingParent(path)
-        : `${TEXTS[code] ?? name}`;
+        : code === "NO_AUTH" && operation === "setData"
+          ? `${TEXTS.NO_AUTH}. ${DATA_AT_CONTAINER}`
+          : `${TEXTS[code] ?? name}`;
   const outcome = isWrite && OUTCOME_UNKNOWN_CODES.has(code) ? "unknown" : "not-applied";
   return new CoordinationError(code, `${about}: ${text}`, { operation, path, outcome });
 }
