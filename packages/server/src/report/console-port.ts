@@ -3,7 +3,7 @@
  * znodes a page at a time. No answer takes longer for a larger tree.
  */
 
-import { type Acl, JuteReader, OpCode, type Stat , type SessionId } from "@rookery/protocol/client";
+import { type Acl, JuteReader, OpCode, type SessionId, type Stat } from "@rookery/protocol/client";
 import { kindOf, stat as statCodec } from "@rookery/protocol/internal";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { KIND } from "@rookery/tree";
