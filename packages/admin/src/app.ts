@@ -1,7 +1,7 @@
 /** The routes of the admin port, and the middleware that they share. */
 import { type Context, Hono } from "hono";
 import { type Access, Authentication } from "./authentication.ts";
-import { callerAddress } from "./caller-address.ts";
+import { callerAddress, isRelayed } from "./caller-address.ts";
 import { ROOKERY_COMMANDS } from "./commands/rookery.ts";
 import { Commands } from "./commands/run.ts";
 import { ZOOKEEPER_COMMANDS } from "./commands/zookeeper.ts";
@@ -52,7 +52,12 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   const rejectionOf = (context: Context<AdminEnv>, access: Access) => {
     const { socket } = context.env.incoming;
     const address = callerAddress(context, options);
-    const caller = { header: context.req.header("authorization"), address, subject: subjectOf(socket) };
+    const caller = {
+      header: context.req.header("authorization"),
+      address,
+      isRelayed: isRelayed(context, options),
+      subject: subjectOf(socket),
+    };
     return authentication.rejection(attached.port, caller, access);
   };
   addSnapshots(app, options, attached, rejectionOf, nowMs);

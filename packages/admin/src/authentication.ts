@@ -44,6 +44,7 @@ export interface Caller {
   /** The value of `Authorization`. */
   readonly header: string | undefined;
   readonly address: string;
+  readonly isRelayed: boolean;
   /** The name in the trusted certificate of the connection. */
   readonly subject?: string | undefined;
 }
@@ -85,14 +86,14 @@ export class Authentication {
     return this.attempt(() => port.authorize("digest", credentials, address, undefined, scope));
   }
 
-  private admit(port: AdminPort, { header = "", address, subject }: Caller): Rejection | undefined {
-    const { demand } = port.console.admit({ address, subject });
+  private admit(port: AdminPort, { header = "", ...visitor }: Caller): Rejection | undefined {
+    const { demand } = port.console.admit(visitor);
     if (demand === undefined) return undefined;
     const [, credentials] = header.length > HEADER_MAX ? [] : (/^digest (.+)$/.exec(header) ?? []);
     if (credentials === undefined)
       return [`${demand}. A password goes into the header Authorization: digest USER:PASSWORD`, 403];
     const verdict = this.attempt(() =>
-      port.console.admit({ address, subject, credentials }).demand === undefined ? "granted" : "denied",
+      port.console.admit({ ...visitor, credentials }).demand === undefined ? "granted" : "denied",
     );
     if (verdict === "granted") return undefined;
     return verdict === "too many" ? PERMIT_ERRORS[verdict] : [demand, 403];

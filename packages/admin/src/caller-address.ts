@@ -11,3 +11,8 @@ export function callerAddress(
   const forwarded = behindProxy === true ? req.header("x-forwarded-for")?.split(",").at(-1) : undefined;
   return (forwarded ?? env.incoming.socket.remoteAddress ?? "").trim().replace(/^::ffff:/, "");
 }
+
+/** Whether a proxy has relayed the request, and {@link callerAddress} is that of the proxy. */
+export function isRelayed({ req }: Context<AdminEnv>, { behindProxy }: Pick<AdminOptions, "behindProxy">): boolean {
+  return req.header("x-forwarded-for") === undefined ? req.header("forwarded") !== undefined : behindProxy !== true;
+}

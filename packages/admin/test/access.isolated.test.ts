@@ -331,6 +331,7 @@ describe("the admin port admits nobody to the tree whom the client ports would r
   const VISITORS = {
     stranger: CALLERS.invented,
     local: { ...CALLERS.invented, address: "127.0.0.1" },
+    "through a local proxy": { ...CALLERS.invented, address: "127.0.0.1", forwardedFor: "127.0.0.1" },
     certificate: { ...CALLERS.invented, subject: "CN=ann" },
     sasl: { authorization: "digest ann:secret" },
     "wrong sasl": { authorization: "digest ann:wrong" },

@@ -1,7 +1,7 @@
 /** The console as people use it, in a real Chromium. */
 import { expect, it } from "vitest";
 import { writeTree } from "./large-tree.ts";
-import { startNginx } from "./nginx.ts";
+import { BEHIND_PROXY, startNginx } from "./nginx.ts";
 import { Stand } from "./stand.ts";
 
 it("opens a tree of a million znodes, and finds the last of 100,000 children", async () => {
@@ -184,7 +184,7 @@ it("says since when a server does not answer, and keeps what it showed", async (
 });
 
 it("works below a path of nginx, beside a second one, and keeps the bytes of a text from Windows", async () => {
-  await using stand = await Stand.open();
+  await using stand = await Stand.open({ flags: BEHIND_PROXY });
   await using nginx = await startNginx(stand.url);
   const { client, page } = stand;
   for (const name of ["zk", "bare"]) {

@@ -8,6 +8,9 @@ import { removeDirectory, temporaryDirectory } from "@rookery/testkit/cleanup";
 import { freePort } from "@rookery/testkit/ports";
 import { start, until } from "@rookery/testkit/process";
 
+/** The flags that the manual asks for beside its example. */
+export const BEHIND_PROXY = ["--ip-authentication-provider-usexforwardedfor=true"];
+
 export async function startNginx(adminUrl: string): Promise<AsyncDisposable & { readonly url: string }> {
   const manual = await readFile(new URL("../../../apps/docs/pages/console.md", import.meta.url), "utf8");
   const [, example = ""] = /```nginx\n(.*?)```/s.exec(manual) ?? [];

@@ -6,7 +6,7 @@ import type { AdminPort, AdminScope, Admission } from "@rookery/server";
 import type { Context, Hono } from "hono";
 import { getCookie } from "hono/cookie";
 import type { Access, Authentication } from "../authentication.ts";
-import { callerAddress } from "../caller-address.ts";
+import { callerAddress, isRelayed } from "../caller-address.ts";
 import { subjectOf } from "../http.ts";
 import type { AdminOptions } from "../options.ts";
 import type { AdminEnv, Attached } from "../route-context.ts";
@@ -125,6 +125,7 @@ export class ApiRouter {
   private admit(context: Context<AdminEnv>, admin: AdminPort): Admission {
     const admission = admin.console.admit({
       address: callerAddress(context, this.parts.options),
+      isRelayed: isRelayed(context, this.parts.options),
       subject: subjectOf(context.env.incoming.socket),
       credentials: this.visitorOf(context).credentials,
     });

@@ -3,7 +3,7 @@
  * demand of a client at the same address. Only a super user, whom the settings name, is exempt.
  */
 import type { Identity } from "@rookery/tree";
-import { isLocalCaller, isLoopback } from "../ensemble/addresses.ts";
+import { isLoopback } from "../ensemble/addresses.ts";
 import type { ServerOptions } from "../options.ts";
 import { TLS_DEFAULTS } from "../secure/tls-options.ts";
 
@@ -17,20 +17,21 @@ type Settings = Pick<ServerOptions, "tls" | "clientPortUnification" | "enforceAu
 
 const CERTIFICATE = "present a client certificate to the admin port (admin.forceHttps and admin.needClientAuth)";
 const PASSWORD = "authenticate with the password of a user in the JAAS file";
-const LOCAL = "connect from the server's own machine, for example through ssh -L or kubectl port-forward";
+const LOCAL =
+  "connect from the server's own machine without a proxy, for example through ssh -L or kubectl port-forward";
 const SUPER = "authenticate as the super user (superDigest)";
 
 /** Undefined if the visitor is admitted. Otherwise it says what the client ports demand, and how to get in. */
 export function demandOf(
   hosts: ClientHosts,
   { tls, clientPortUnification, enforceAuthSchemes: required }: Settings,
-  address: string,
+  isLocal: boolean,
   identities: readonly Identity[],
 ): string | undefined {
   const has = (wanted: string) => identities.some(({ scheme }) => scheme === wanted);
   if (has("super")) return undefined;
 
-  const reaches = (host: string | undefined) => host !== undefined && (!isLoopback(host) || isLocalCaller(address));
+  const reaches = (host: string | undefined) => host !== undefined && (!isLoopback(host) || isLocal);
   const plain = reaches(hosts.plain);
   const secure = reaches(hosts.secure);
   const { clientAuth, trustStore, serverTrustStore, checkHostNames, checkClientHostNames } = {

@@ -3,11 +3,12 @@
  * znodes a page at a time. No answer takes longer for a larger tree.
  */
 
-import { type Acl, JuteReader, OpCode, type Stat , type SessionId } from "@rookery/protocol/client";
+import { type Acl, JuteReader, OpCode, type SessionId, type Stat } from "@rookery/protocol/client";
 import { kindOf, stat as statCodec } from "@rookery/protocol/internal";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { KIND } from "@rookery/tree";
 import { authenticate, fixAcl, permits } from "@rookery/tree/internal";
+import { isLocalCaller } from "../ensemble/addresses.ts";
 import { SILENT } from "../logger.ts";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";
@@ -67,6 +68,8 @@ export type Identities = readonly Identity[];
 /** What a visitor of the admin port has shown. */
 export interface Visitor {
   readonly address: string;
+  /** The address is that of a proxy, so the visitor is not local whatever it is. */
+  readonly isRelayed?: boolean | undefined;
   /** The name in a certificate that the clients' trust store accepts. */
   readonly subject?: string | undefined;
   /** `user:password`. */
@@ -237,14 +240,15 @@ class MemberView implements ConsolePort {
     return this.member.base.engine.sizes().freeBytes;
   }
 
-  admit({ address, subject, credentials }: Visitor): Admission {
+  admit({ address, isRelayed, subject, credentials }: Visitor): Admission {
     const { options } = this.member.base;
     const identities = [
       { scheme: "ip", id: address },
       ...(subject === undefined ? [] : certificateIdentities(subject, options.x509SuperUser)),
       ...(credentials === undefined ? [] : this.identitiesOf(credentials, address)),
     ];
-    return { address, identities, demand: demandOf(this.report.clientHosts, options, address, identities) };
+    const isLocal = isRelayed !== true && isLocalCaller(address);
+    return { address, identities, demand: demandOf(this.report.clientHosts, options, isLocal, identities) };
   }
 
   /** A password proves what it would on a client port: with `addauth digest`, and with SASL's DIGEST-MD5. */
