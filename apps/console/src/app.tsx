@@ -8,8 +8,8 @@ import { LimitsScreen } from "./limits/limits.tsx";
 import { LoadScreen } from "./load/load.tsx";
 import { SessionsScreen } from "./sessions/sessions.tsx";
 import { hashOf, type Screen, useAddress } from "./shared/address.ts";
-import { useLostSince, usePoll } from "./shared/poll.ts";
-import { get } from "./shared/server.ts";
+import { type Staleness, usePoll, useStaleness } from "./shared/poll.ts";
+import { get, Lost } from "./shared/server.ts";
 import { Login, setUser } from "./shared/user.tsx";
 import { exact, span } from "./shared/words.ts";
 import { TreeScreen } from "./tree/tree.tsx";
@@ -28,7 +28,7 @@ const LOGIN_POLL_MS = 2000;
 export function App() {
   const address = useAddress();
   const { screen, path } = address;
-  const lostSince = useLostSince();
+  const staleness = useStaleness();
   useEffect(() => {
     const name = SCREENS.find(([each]) => each === screen)?.[1];
     document.title = `${path ?? name} – Rookery ${location.host}`;
@@ -39,7 +39,7 @@ export function App() {
     if (login !== undefined) setUser(login.user);
   }, [login]);
   return (
-    <div class={lostSince === undefined ? "app" : "app lost"}>
+    <div class={staleness === undefined ? "app" : "app lost"}>
       <header class="top">
         <b title="The server whose console this is">Rookery</b>
         <nav aria-label="Screens">
@@ -53,7 +53,7 @@ export function App() {
         <Keys />
         <Login />
       </header>
-      {lostSince !== undefined && <LostBanner since={lostSince} />}
+      {staleness !== undefined && <StaleBanner {...staleness} />}
       {screen === "ensemble" && <EnsembleScreen />}
       {screen === "load" && <LoadScreen address={address} />}
       {screen === "tree" && <TreeScreen address={address} />}
@@ -64,7 +64,7 @@ export function App() {
   );
 }
 
-function LostBanner({ since }: { readonly since: number }) {
+function StaleBanner({ since, problem }: Staleness) {
   const [now, setNow] = useState(Date.now());
   useEffect(() => {
     const timer = setInterval(() => setNow(Date.now()), 1000);
@@ -72,11 +72,11 @@ function LostBanner({ since }: { readonly since: number }) {
   }, []);
   return (
     <p class="banner" role="alert">
-      <span class="broken">■ No answer</span> from {location.host}{" "}
+      <span class="broken">■ {problem instanceof Lost ? "No answer" : "No current data"}</span> from {location.host}{" "}
       <time aria-live="off" title={`Since ${exact(since)}`}>
         for {span(now - since)}
       </time>
-      . Retrying; the data below is stale.
+      . Retrying; the data below is stale. {problem instanceof Lost ? "" : problem.message}
     </p>
   );
 }

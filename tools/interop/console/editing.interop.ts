@@ -94,7 +94,7 @@ it("goes to a pasted path", async () => {
   await stand.visit("#/tree");
   await page.getByRole("combobox").click();
   await expect.poll(() => page.getByRole("combobox").inputValue()).toBe("/");
-  await page.keyboard.insertText("/big/item-17342");
+  await page.keyboard.insertText("/big/item-17342 ");
   expect(await page.getByRole("combobox").inputValue()).toBe("/big/item-17342");
   await page.keyboard.press("Enter");
   await page.locator("pre", { hasText: "found" }).waitFor();
@@ -160,5 +160,19 @@ it("has a row for the root, creates a znode with bytes, and explains a bad name 
   await press(page, "Create");
   await page.getByRole("article", { name: "/blob" }).getByText("00 ff 7a").waitFor();
   expect((await client.get("/blob")).data.toString("hex")).toBe("00ff7a");
+  expect(stand.complaints).toEqual([]);
+});
+
+it("edits no ACL whose digests are hidden", async () => {
+  await using stand = await Stand.open();
+  const { client, page } = stand;
+  const ann = { scheme: "digest", id: digestId("ann:secret"), perms: 31 };
+  await client.create("/x", "", { acl: [ann, { scheme: "world", id: "anyone", perms: 1 }] });
+  await stand.visit("#/tree/x?tab=acl");
+  await stand.login("bob", "secret");
+  await press(page, "Edit …");
+  await press(page, "Use other credentials");
+  await enterCredentials(page, "ann", "secret");
+  expect(await page.getByLabel("Id", { exact: true }).first().inputValue()).toBe(ann.id);
   expect(stand.complaints).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { freePort } from "@rookery/testkit/ports";
 import { start } from "@rookery/testkit/process";
 import { rookeryCommand } from "@rookery/testkit/server";
 import { expect, it, onTestFinished } from "vitest";
-import { startNginx } from "./nginx.ts";
+import { BEHIND_PROXY, startNginx } from "./nginx.ts";
 import { launchChromium, newPage, Stand } from "./stand.ts";
 
 const GONE = { state: "detached" } as const;
@@ -78,7 +78,7 @@ it("keeps the rows of a long list current, and the open znode whose row is out o
 });
 
 it("marks the screen as stale when a proxy answers for a dead server", async () => {
-  await using stand = await Stand.open();
+  await using stand = await Stand.open({ flags: BEHIND_PROXY });
   await using nginx = await startNginx(stand.url);
   const { page } = stand;
   await page.goto(`${nginx.url}zk/`);
@@ -161,4 +161,27 @@ it("shows the true uptimes after a restart, and names the servers that know othe
   await page.goto(`${restarted.url}#/sessions?find=127.0.0.1:`);
   await page.getByText(new RegExp(`Search also in the console of .*server ${watcher.id} `)).waitFor();
   expect(await page.getByText("No session has").count()).toBe(0);
+});
+
+it("keeps the tree and the live log, marked as stale, while the server does not serve", async () => {
+  await using stand = await Stand.open();
+  const { client, page } = stand;
+  const logged = page.getByRole("listitem").filter({ hasText: "changed/x" });
+  const banner = page.getByRole("alert").filter({ hasText: "No current data" });
+  await client.create("/x", "");
+  await stand.visit("#/tree/x?tab=live");
+  await page.getByText("Changes here and below show as they happen.").waitFor();
+  await client.set("/x", "1");
+  await logged.waitFor();
+  const json = { code: "not serving", error: "There is no leader." };
+  await page.route(/api\/(znode|children)/, (route) => route.fulfill({ status: 503, json }));
+  await Promise.all([page.waitForResponse(/znode/), page.waitForResponse(/children/)]);
+  await banner.waitFor();
+  await page.getByRole("tree").getByText("x", { exact: true }).waitFor();
+  await page.unrouteAll();
+  await banner.waitFor(GONE);
+  await client.delete("/x");
+  await page.getByText("or no longer").waitFor();
+  expect(await logged.count()).toBe(1);
+  expect(stand.complaints).toEqual([]);
 });

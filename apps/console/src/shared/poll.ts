@@ -1,9 +1,9 @@
 /**
  * Keeps an answer of the server current. A refusal replaces the last answer, and another user gets none of the previous
- * user's. An answer outlives a failed request only while the server is unreachable, and the page marks it then.
+ * user's. An answer outlives a failed request only during an outage, and the page marks it then.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Lost } from "./server.ts";
+import { isOutage, Lost } from "./server.ts";
 import { Store, useStore } from "./store.ts";
 import { useUser } from "./user.tsx";
 
@@ -18,19 +18,25 @@ export interface Polled<T> {
 
 const SLOW_MS = 300;
 
-/** The polls that get no answer. */
-const unanswered = new Set<object>();
-/** Since when there have been such polls, by this machine's clock. */
-const lostSince = new Store<number | undefined>(undefined);
-
-function recordAnswer(poll: object, isAnswered: boolean): void {
-  if (isAnswered) unanswered.delete(poll);
-  else unanswered.add(poll);
-  lostSince.set(unanswered.size === 0 ? undefined : (lostSince.get() ?? Date.now()));
+export interface Staleness {
+  /** By this machine's clock. */
+  readonly since: number;
+  readonly problem: Error;
 }
 
-export function useLostSince(): number | undefined {
-  return useStore(lostSince);
+/** The polls that are stale, each with its reason. */
+const problems = new Map<object, Error>();
+const staleness = new Store<Staleness | undefined>(undefined);
+
+function recordProblem(poll: object, own: Error | undefined): void {
+  if (own === undefined) problems.delete(poll);
+  else problems.set(poll, own);
+  const [problem] = problems.values();
+  staleness.set(problem && { since: staleness.get()?.since ?? Date.now(), problem });
+}
+
+export function useStaleness(): Staleness | undefined {
+  return useStore(staleness);
 }
 
 /**
@@ -39,7 +45,7 @@ export function useLostSince(): number | undefined {
  */
 export function usePoll<T>(request: string, everyMs: number, question: (signal: AbortSignal) => Promise<T>): Polled<T> {
   const key = `${useUser() ?? ""}:${request}`;
-  const [state, setState] = useState<{ key: string; data?: T; problem?: Error | undefined }>({ key });
+  const [state, setState] = useState<{ key: string; data?: T | undefined; problem?: Error | undefined }>({ key });
   const [isSlow, setSlow] = useState(false);
   const asking = useRef(question);
   asking.current = question;
@@ -48,6 +54,7 @@ export function usePoll<T>(request: string, everyMs: number, question: (signal: 
     const ending = new AbortController();
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isBusy = false;
+    let data: T | undefined;
     /** The callers of `again` for whom no request has begun yet. */
     const waiting: (() => void)[] = [];
     const slow = setTimeout(() => setSlow(true), SLOW_MS);
@@ -63,9 +70,10 @@ export function usePoll<T>(request: string, everyMs: number, question: (signal: 
       isBusy = false;
       for (const resolve of served) resolve();
       if (ending.signal.aborted) return;
-      const isLost = outcome.problem instanceof Lost;
-      recordAnswer(ending, !isLost);
-      setState((before) => ({ ...(isLost && before.key === key ? before : { key }), ...outcome }));
+      const { problem } = outcome;
+      if (!isOutage(problem)) data = outcome.data;
+      recordProblem(ending, data !== undefined || problem instanceof Lost ? problem : undefined);
+      setState({ key, data, problem });
       clearTimeout(slow);
       setSlow(false);
       timer = setTimeout(run, waiting.length > 0 ? 0 : everyMs);
@@ -81,7 +89,7 @@ export function usePoll<T>(request: string, everyMs: number, question: (signal: 
     return () => {
       ending.abort();
       for (const resolve of waiting) resolve();
-      recordAnswer(ending, true);
+      recordProblem(ending, undefined);
       clearTimeout(timer);
       clearTimeout(slow);
       setSlow(false);

@@ -17,6 +17,11 @@ export class Lost extends Error {
   override readonly name = "Lost";
 }
 
+/** Whether the error says nothing about what was asked for: the server is unreachable, or does not serve just now. */
+export function isOutage(error: unknown): boolean {
+  return error instanceof Lost || (error instanceof Refused && error.refusal.code === "not serving");
+}
+
 const TIMEOUT_MS = 15_000;
 const NO_ANSWER = "The server does not answer.";
 

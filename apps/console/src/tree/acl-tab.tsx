@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { useFocusReturn } from "../shared/focus.ts";
 import { post } from "../shared/server.ts";
 import { useUnsaved } from "../shared/unsaved.ts";
-import { withLogin } from "../shared/user.tsx";
+import { askForLogin, withLogin } from "../shared/user.tsx";
 import { ALL, identityText, PERMISSIONS, permissionsText } from "./acl-words.ts";
 import { Choices, Confirm, Conflict, useBase, useChange } from "./change.tsx";
 
@@ -17,7 +17,8 @@ export interface AclTabProps {
 
 export function AclTab({ path, znode, onDone }: AclTabProps) {
   const [isEditing, setEditing] = useState(false);
-  const [base, rebase] = useBase<ZnodeState>(isEditing, znode);
+  // Other users get the ACL without its digests, and saving that would lock everybody out.
+  const [base, rebase] = useBase<ZnodeState>(isEditing, znode?.mayAdminister === true ? znode : undefined);
   const button = useFocusReturn(isEditing);
   const edit = () => withLogin(() => setEditing(true));
   if (base !== undefined)
@@ -40,6 +41,14 @@ export function AclTab({ path, znode, onDone }: AclTabProps) {
           Edit …
         </button>
       </p>
+      {isEditing && (
+        <p role="alert">
+          <span class="look">▲</span> The ACL does not allow you to change it.{" "}
+          <button type="button" onClick={askForLogin}>
+            Use other credentials
+          </button>
+        </p>
+      )}
       <AclTable acl={acl} />
       {acl.some(({ scheme, perms }) => scheme === "world" && perms === ALL) && (
         <p class="quiet">Every client that reaches the server may change this znode.</p>
@@ -84,7 +93,7 @@ function AclEditor({ path, base, isReadable, onRebase, onDone, onCancel }: Edito
   const { czxid, aversion } = base.stat;
   const [entries, setAll] = useState(base.acl);
   const change = useChange();
-  const theirs = change.refusal?.current;
+  const theirs = change.refusal?.current?.mayAdminister === true ? change.refusal.current : undefined;
   const isWarned = change.refusal?.code === "unconfirmed";
   const isUnsaved = entries !== base.acl;
   useUnsaved(isUnsaved);
@@ -119,7 +128,7 @@ function AclEditor({ path, base, isReadable, onRebase, onDone, onCancel }: Edito
         </Conflict>
       )}
       {entries.map((entry, at) => (
-        <fieldset key={at}>
+        <fieldset key={at} disabled={change.isBusy}>
           <legend class="hidden">Entry {at + 1}</legend>
           <label>
             Scheme
@@ -151,7 +160,11 @@ function AclEditor({ path, base, isReadable, onRebase, onDone, onCancel }: Edito
         </fieldset>
       ))}
       <p class="actions">
-        <button type="button" onClick={() => setEntries([...entries, { scheme: "auth", id: "", perms: ALL }])}>
+        <button
+          type="button"
+          disabled={change.isBusy}
+          onClick={() => setEntries([...entries, { scheme: "auth", id: "", perms: ALL }])}
+        >
           Add an entry
         </button>
       </p>

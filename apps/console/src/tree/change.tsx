@@ -59,7 +59,7 @@ export function useBase<T>(isOpen: boolean, current: T | undefined): readonly [T
   ];
 }
 
-/** @param children - What is there now, and the user's choices. */
+/** @param children - Their value, and the user's choices. */
 export function Conflict({
   mine,
   theirs,
@@ -75,7 +75,7 @@ export function Conflict({
         <span class="look">▲</span> Somebody has changed this znode meanwhile
         {theirs.czxid !== mine.czxid && ": it was deleted and created again"}. Your change was not applied.
       </p>
-      <h2>There now</h2>
+      <h2>Their version {theirs.version}</h2>
       {children}
     </div>
   );

@@ -49,6 +49,7 @@ export function CreateForm({ parent, onDone, onClose }: CreateProps) {
         Name
         <input
           value={name}
+          readOnly={change.isBusy}
           required={!sequential}
           pattern="[^\/]*"
           title="Without a slash"
@@ -59,7 +60,13 @@ export function CreateForm({ parent, onDone, onClose }: CreateProps) {
       </label>
       <label>
         Data
-        <textarea rows={3} value={data} spellcheck={false} onInput={(event) => setData(event.currentTarget.value)} />
+        <textarea
+          readOnly={change.isBusy}
+          rows={3}
+          value={data}
+          spellcheck={false}
+          onInput={(event) => setData(event.currentTarget.value)}
+        />
       </label>
       <label>
         Entered as
@@ -146,7 +153,7 @@ export function DeleteForm({ znode, onDone, onCancel }: DeleteProps) {
                 change.forget();
               }}
             >
-              Delete what is there now …
+              Delete their version …
             </button>
             <button type="button" onClick={onCancel}>
               Cancel

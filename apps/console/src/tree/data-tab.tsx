@@ -161,6 +161,7 @@ function Editor({ path, base, form: first, isReadable, onRebase, onDone, onCance
   const theirs = refusal?.code === "conflict" ? refusal.current : undefined;
   const isUnsaved = useMemo(() => text !== toEditorText(base.data, form), [text, form, base]);
   useUnsaved(isUnsaved);
+  const formatted = useMemo(() => (form === "JSON" ? pretty(text) : undefined), [text, form]);
   const size = useMemo(() => {
     try {
       return bytesIn(fromEditorText(text, form, base.data)).length;
@@ -206,14 +207,20 @@ function Editor({ path, base, form: first, isReadable, onRebase, onDone, onCance
       )}
       {form === "JSON" && (
         <p class="actions">
-          <button type="button" disabled={size === undefined} onClick={() => setText(pretty(text) ?? text)}>
+          <button
+            type="button"
+            disabled={change.isBusy || formatted === undefined}
+            onClick={() => setText(formatted ?? text)}
+          >
             Format
           </button>
+          {formatted === undefined && <span class="look">▲ This is not valid JSON. It is saved as typed.</span>}
         </p>
       )}
       <textarea
         aria-label={`Data of ${path}`}
         value={text}
+        readOnly={change.isBusy}
         spellcheck={false}
         ref={focus}
         onInput={(event) => setText(event.currentTarget.value)}

@@ -22,7 +22,7 @@ describe("a znode's data", () => {
   it("JSON is edited as it is stored, and saved as it was typed", () => {
     const stored = text('{"id": 7, "port": 80}');
     expect(toEditorText(stored, "JSON")).toBe(stored.value);
-    for (const typed of [stored.value, '{\n  "id": 7\n}\n'])
+    for (const typed of [stored.value, "no JSON", '{\n  "id": 7\n}\n'])
       expect(fromEditorText(typed, "JSON", stored)).toEqual(text(typed));
   });
 
@@ -34,7 +34,6 @@ describe("a znode's data", () => {
   it("invalid input is rejected with the position of the error", () => {
     expect(() => fromEditorText("0g", "hex")).toThrow("“g” is no hexadecimal digit.");
     expect(() => fromEditorText("012", "hex")).toThrow("A byte has two digits: one is missing.");
-    expect(() => fromEditorText("{", "JSON")).toThrow("This is not valid JSON");
   });
 
   it("data opens in the most informative form", () => {

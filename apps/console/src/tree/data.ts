@@ -132,15 +132,7 @@ export function fromEditorText(text: string, form: Form, before?: Bytes): Bytes 
   const stored = before === undefined || form === "hex" ? undefined : storedText(bytesIn(before));
   const saved = (value: string): Bytes =>
     stored === undefined || before?.form === "text" ? { form: "text", value } : fromBytes(storeLike(stored, value));
-  if (form === "text") return saved(text);
-  if (form === "JSON") {
-    try {
-      JSON.parse(text);
-    } catch (error) {
-      throw new Error(`This is not valid JSON: ${(error as Error).message}.`);
-    }
-    return saved(text);
-  }
+  if (form !== "hex") return saved(text);
   const digits = text.replace(/\s/g, "");
   const wrong = /[^0-9a-f]/i.exec(digits);
   if (wrong !== null) throw new Error(`“${wrong[0]}” is no hexadecimal digit.`);

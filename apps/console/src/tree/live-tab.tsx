@@ -12,7 +12,7 @@ const WORDS = {
   created: "created",
   changed: "changed",
   deleted: "deleted",
-  missed: "more changes than can be shown",
+  missed: "changes may be missing here",
 } as const;
 
 type Listed = LiveEvent & { readonly id: number };
@@ -29,7 +29,11 @@ export function LiveTab({ path }: { readonly path: string }) {
       source?.close();
       if (document.hidden) return;
       source = new EventSource(`console/api/live?${new URLSearchParams({ path })}`);
-      source.onopen = () => setOn(true);
+      source.onopen = () => {
+        setOn(true);
+        const gap: Listed = { id: ++last, at: Date.now(), type: "missed", path };
+        setEvents((before) => (before.length === 0 || before[0]?.type === "missed" ? before : [gap, ...before]));
+      };
       // A browser does not try again after a refusal.
       source.onerror = () => {
         setOn(false);
@@ -51,18 +55,22 @@ export function LiveTab({ path }: { readonly path: string }) {
   }, [path]);
   // Show nothing until the server has set the watch, since a change before that would be missed.
   if (isOn === undefined) return null;
-  if (!isOn) return <Empty>The server does not tell of changes at the moment. It is asked again by itself.</Empty>;
-  if (events.length === 0) return <Empty>Changes here and below show as they happen. None has come yet.</Empty>;
+  const pause = !isOn && <Empty>The server does not tell of changes at the moment. It is asked again by itself.</Empty>;
+  if (events.length === 0)
+    return pause || <Empty>Changes here and below show as they happen. None has come yet.</Empty>;
   const now = Date.now();
   return (
-    <ol class="live">
-      {events.map(({ id, at, type, path: where }) => (
-        <li key={id}>
-          <time title={exact(at)}>{clock(at, now, true)}</time>
-          <span class={type === "missed" ? "look" : undefined}>{WORDS[type]}</span>
-          {type !== "missed" && <a href={treeHash(where)}>{where}</a>}
-        </li>
-      ))}
-    </ol>
+    <>
+      {pause}
+      <ol class="live">
+        {events.map(({ id, at, type, path: where }) => (
+          <li key={id}>
+            <time title={exact(at)}>{clock(at, now, true)}</time>
+            <span class={type === "missed" ? "look" : undefined}>{WORDS[type]}</span>
+            {type !== "missed" && <a href={treeHash(where)}>{where}</a>}
+          </li>
+        ))}
+      </ol>
+    </>
   );
 }

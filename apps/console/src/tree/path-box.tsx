@@ -90,7 +90,7 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
           if (text === "/") setText("");
           leave();
         }}
-        onInput={(event) => setText(withOneSlash(event.currentTarget))}
+        onInput={(event) => setText(tidied(event.currentTarget, (event.data?.length ?? 0) > 1))}
         onKeyDown={onKeyDown}
       />
       <kbd title="This key brings you here">/</kbd>
@@ -117,9 +117,9 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
   );
 }
 
-/** The box has a slash when it gets the focus, and a pasted path brings its own. */
-function withOneSlash(box: HTMLInputElement): string {
-  const text = box.value.replace(/^\/?\s*\/+/, "/");
+/** The box has a slash when it gets the focus. A pasted path brings its own, and often a space at its end. */
+function tidied(box: HTMLInputElement, isPasted: boolean): string {
+  const text = (isPasted ? box.value.trimEnd() : box.value).replace(/^\/?\s*\/+/, "/");
   if (text !== box.value) box.value = text;
   return text;
 }

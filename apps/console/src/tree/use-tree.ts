@@ -2,7 +2,7 @@
 import type { ChildrenAnswer } from "@rookery/admin/internal/console";
 import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { usePoll } from "../shared/poll.ts";
-import { get, Refused } from "../shared/server.ts";
+import { get, isOutage, Refused } from "../shared/server.ts";
 import { useUser } from "../shared/user.tsx";
 import { ancestorsOf, Branches, type Line, type Start } from "./branches.ts";
 
@@ -51,14 +51,14 @@ export function useTree(): TreeView {
         .then(
           (answer) => void take(answer),
           (error: Error) => {
-            if (error instanceof Refused) branches.fail(path, error.message);
+            if (!isOutage(error)) branches.fail(path, error.message);
             return error;
           },
         )
         .then((error) => {
           busy.delete(path);
-          // After a failure, a redraw would ask for the next page again at once.
-          if (error === undefined || error instanceof Refused) redraw();
+          // During an outage, a redraw would ask for the next page again at once.
+          if (!isOutage(error)) redraw();
           return error;
         });
       busy.set(path, request);
@@ -155,5 +155,5 @@ export function useTree(): TreeView {
 
 /** The refusal of a single branch is shown in its place, and the rest of the tree stays. */
 function concernsBranch(error: Error, path: string): boolean {
-  return error instanceof Refused && (path !== "/" || error.refusal.code === "denied");
+  return error instanceof Refused && !isOutage(error) && (path !== "/" || error.refusal.code === "denied");
 }

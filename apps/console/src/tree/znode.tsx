@@ -91,7 +91,7 @@ export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
       {tab === "data" && <DataTab key={form} path={path} znode={data} form={form} onDone={done} />}
       {tab === "acl" && <AclTab path={path} znode={data} onDone={done} />}
       {tab === "who" && data !== undefined && <WhoTab {...data} />}
-      {tab === "live" && data !== undefined && <LiveTab path={path} />}
+      {tab === "live" && (data !== undefined || isMissing(problem)) && <LiveTab path={path} />}
     </article>
   );
 }
@@ -147,8 +147,12 @@ function Crumbs({ path }: { readonly path: string }) {
   );
 }
 
+function isMissing(problem: Error | undefined): boolean {
+  return problem instanceof Refused && problem.refusal.code === "missing";
+}
+
 function Gone({ path, problem }: { readonly path: string; readonly problem: Error }) {
-  if (!(problem instanceof Refused) || problem.refusal.code !== "missing") return <Problem error={problem} />;
+  if (!isMissing(problem)) return <Problem error={problem} />;
   return (
     <Empty>
       There is no <code>{nameOf(path) || "/"}</code> here, or no longer.{" "}

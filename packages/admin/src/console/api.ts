@@ -219,6 +219,7 @@ export interface ZnodeState {
   readonly data: Bytes | undefined;
   /** Digests are hidden unless the visitor may change the ACL. */
   readonly acl: readonly AclEntry[];
+  readonly mayAdminister: boolean;
 }
 
 export interface StatFacts {

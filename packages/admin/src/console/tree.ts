@@ -100,6 +100,7 @@ function stateOf({ port, user }: TreeVisit, path: string): ZnodeState | undefine
     stat: statOf(stat),
     data: mayRead ? bytesOf(data) : undefined,
     acl: mayAdminister ? acl : acl.map(withoutDigest),
+    mayAdminister,
   };
 }
 
