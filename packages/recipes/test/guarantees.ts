@@ -21,7 +21,11 @@ export interface Row {
 const text = { codec: recipes.textCodec };
 const noop = async () => {};
 
-function locking(create: (zk: Client, path: string) => Pick<recipes.MultiLock, "withLock"> | recipes.KeyLock) {
+interface Locking {
+  withLock(act: () => Promise<void>, options: recipes.WaitOptions): Promise<void>;
+}
+
+function locking(create: (zk: Client, path: string) => Locking) {
   return (zk: Client, path: string): Call => {
     const lock = create(zk, path);
     return (options) => lock.withLock(noop, options);

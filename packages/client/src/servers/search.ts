@@ -194,8 +194,8 @@ export class Search {
   }
 
   /**
-   * Resolves with the errors of the attempts, when all have failed or no server is needed any more. With a lease it does
-   * not wait for silent servers if another has refused, since that one may serve again after an election.
+   * Resolves with the errors of the attempts, when all have failed or no server is needed any more. With a lease it
+   * does not wait for silent servers if another has refused, since that one may serve again after an election.
    */
   private async tryAll(hosts: readonly Host[]): Promise<Error[]> {
     const { host } = this;

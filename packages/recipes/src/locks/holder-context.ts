@@ -2,7 +2,8 @@
  * Knows the holders from which the current code descends, and warns of calls that wait for one of them.
  *
  * Only the holders of `Locks` are known. A program that does not use it pays nothing: before Node 24, an
- * AsyncLocalStorage that was ever used slows every `await` of the process. Nothing but the warning depends on this file.
+ * AsyncLocalStorage that was ever used slows every `await` of the process. Nothing but the warning depends on this
+ * file.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Client } from "@rookery/client";

@@ -34,8 +34,8 @@ const LOCK = withMethods("a lock, such as a Mutex", "acquire", "tryAcquire");
  * await both.withLock(async ({ signal }) => transfer({ signal }));
  * ```
  *
- * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. A call to one of its locks inside
- * `withLock` waits for its caller, so pass the lease on instead.
+ * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. A call to one of its locks
+ * inside `withLock` waits for its caller, so pass the lease on instead.
  */
 export class MultiLock implements Lock {
   /** The path of the first lock. */

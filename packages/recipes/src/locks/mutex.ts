@@ -34,8 +34,8 @@ export type MutexOptions = LockOptions;
  *   that. Send `lease.token` with what you write, and let the resource refuse a token that is lower than one it has
  *   seen.
  *
- * The lock is not re-entrant. A call inside `withLock` queues behind its caller, which is a deadlock if the caller awaits
- * it. Pass the lease to the code that needs the lock.
+ * The lock is not re-entrant. A call inside `withLock` queues behind its caller, which is a deadlock if the caller
+ * awaits it. Pass the lease to the code that needs the lock.
  *
  * A missing path is created as a container that takes no data, and that the servers delete when it is empty.
  *

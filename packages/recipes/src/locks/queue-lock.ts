@@ -102,11 +102,12 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
   }
 
   /**
-   * Acquires the lock, calls `act` and releases the lock. Nothing can stop `act`, so pass `lease.signal` on to the work,
-   * or `lease.workSignal`, which the caller's `signal` aborts too. If the servers do not answer the release, it goes on
-   * in the background.
+   * Acquires the lock, calls `act` and releases the lock. Nothing can stop `act`, so pass `lease.signal` on to the
+   * work, or `lease.workSignal`, which the caller's `signal` aborts too. If the servers do not answer the release, it
+   * goes on in the background.
    *
-   * @throws What `act` throws. {@link LeaseLostError} if `act` returns after the lease was lost. The errors of `acquire`.
+   * @throws What `act` throws. {@link LeaseLostError} if `act` returns after the lease was lost. The errors of
+   *   `acquire`.
    */
   async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);

@@ -1,4 +1,6 @@
-/** The locks of one member's items, which it holds or waits for. Each item has a queue, and no wait depends on another. */
+/**
+ * The locks of one member's items, which it holds or waits for. Each item has a queue, and no wait depends on another.
+ */
 import type { Client } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
 import { NO_TIMEOUT } from "../support/await-clean-up.ts";

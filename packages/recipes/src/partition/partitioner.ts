@@ -101,7 +101,8 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  * - **A crash stops only the items that the crashed member holds**, until its session expires. A member does not wait
  *   for its whole share: after a second it works on the items that it has got, and gets a new share when more follow.
  *   It keeps an item that has become another member's until that member asks for it.
- * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a backoff.
+ * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a
+ *   backoff.
  *
  * Layout: that of kazoo's SetPartitioner: `party/<uuid>-<identifier>` and `locks/<item>/`, with kazoo's lock names
  * behind Curator's protection prefix. Members of both kinds share the items if they are given the same items.
@@ -213,7 +214,8 @@ export class SetPartitioner implements AsyncDisposable {
 
   /**
    * Reports that the work on the share has ended. Another share is allocated. In the state `acquired` all items are
-   * given up, and in `release` those that were lost or that others wait for. Resolves when they are free, or after 3 seconds without an answer of the servers. Does nothing if the member owns nothing.
+   * given up, and in `release` those that were lost or that others wait for. Resolves when they are free, or after 3
+   * seconds without an answer of the servers. Does nothing if the member owns nothing.
    */
   async release(options: WaitOptions = {}): Promise<void> {
     checkWait("release", options);
@@ -236,9 +238,9 @@ export class SetPartitioner implements AsyncDisposable {
   }
 
   /**
-   * Works on one share after the other. Calls `work` for each share, with the share and its token last, and gives the share up when its signal is aborted
-   * and `work` has ended. Returns when the partitioner is closed. `close` waits for `work` to end, so `work` must not
-   * wait for `close`.
+   * Works on one share after the other. Calls `work` for each share, with the share and its token last, and gives the
+   * share up when its signal is aborted and `work` has ended. Returns when the partitioner is closed. `close` waits for
+   * `work` to end, so `work` must not wait for `close`.
    *
    * @throws what `work` throws; the error that the member failed with; `ABORTED`. The share has been given up then.
    */

@@ -9,9 +9,9 @@ export interface ItemContext {
   /** The path of the item's znode. */
   readonly path: string;
   /**
-   * Aborted when the lock is lost, as the signal of a `Lease` is, or with `TIMEOUT` when `jobTimeoutMs` has passed. From then on,
-   * another consumer may work on the same item. If the handler finishes in spite of a lost lock, the item is deleted
-   * unless another consumer has begun.
+   * Aborted when the lock is lost, as the signal of a `Lease` is, or with `TIMEOUT` when `jobTimeoutMs` has passed.
+   * From then on, another consumer may work on the same item. If the handler finishes in spite of a lost lock, the item
+   * is deleted unless another consumer has begun.
    */
   readonly signal: AbortSignal;
   /** A fencing token: the zxid that created the lock. A consumer that gets the same item later has a higher one. */

@@ -2,8 +2,8 @@
  * Runs a client's calls that share a name one after the other, in call order.
  *
  * Under overload each call would get its turn just before its timeout, and none would finish. So once a call has timed
- * out in its turn, a call is refused if others wait behind it, and it has less than twice the time left that recent calls
- * took. That ends when no call waits any more.
+ * out in its turn, a call is refused if others wait behind it, and it has less than twice the time left that recent
+ * calls took. That ends when no call waits any more.
  */
 import { type Client, CoordinationError } from "@rookery/client";
 import { upToDate } from "./calls.ts";

@@ -1,6 +1,7 @@
 /**
- * The rule of every lease: it is trusted for two thirds of the session timeout after the last confirmed contact, with or
- * without a connection. A contact is confirmed when a write has been answered, and it counts from when that was sent.
+ * The rule of every lease: it is trusted for two thirds of the session timeout after the last confirmed contact, with
+ * or without a connection. A contact is confirmed when a write has been answered, and it counts from when that was
+ * sent.
  *
  * **Why it is safe.** Another client gets the lease only after the session has expired. Only the leader expires a
  * session, a full timeout after it last knew of the client, and a new leader begins with a full timeout.
