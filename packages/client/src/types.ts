@@ -136,9 +136,10 @@ export interface VersionOptions extends CallOptions {
 export interface SetOptions extends VersionOptions, GzipOptions {
   /**
    * Repeats the set after a broken connection, as Curator's `idempotent()` does. It is applied at most once: without a
-   * `version`, the znode is read first. The call succeeds also if the znode has the next version and the same data,
-   * whoever wrote it, so do not build a counter on it. If the znode has changed otherwise after a lost reply, it fails
-   * with `BAD_VERSION` and the outcome `unknown`. It fails with `SESSION_EXPIRED` if the session ends. Default false.
+   * `version`, the znode is read first, and if others keep changing it, one plain set is sent, which is not repeated.
+   * The call succeeds also if the znode has the next version and the same data, whoever wrote it, so do not build a
+   * counter on it. If the znode has changed otherwise after a lost reply, it fails with `BAD_VERSION` and the outcome
+   * `unknown`. It fails with `SESSION_EXPIRED` if the session ends. Default false.
    */
   readonly idempotent?: boolean | undefined;
 }

@@ -144,3 +144,40 @@ it.each([
   const [first] = await Promise.allSettled(Array.from({ length: 1 + later }, (_, at) => zk.set("/a", `${at}`)));
   expect([first?.status, zk.stats.callsSent]).toEqual([told, sent]);
 });
+
+describe("a call that holds back others ends", () => {
+  /** Makes another client write before each request of this kind that `zk` sends. */
+  function interfere(zk: Client, method: "set" | "delete", write: () => Promise<unknown>): void {
+    const send = (zk[method] as (...args: unknown[]) => Promise<unknown>).bind(zk);
+    Object.assign(zk, { [method]: (...args: unknown[]) => write().then(() => send(...args)) });
+  }
+
+  async function twoClients(): Promise<readonly [Client, Client]> {
+    const zk = await open();
+    const other = await connect(`${server.connectString}${zk.chroot}`);
+    onTestFinished(() => other.close());
+    return [zk, other];
+  }
+
+  it("an idempotent set wins against a writer that is always faster", async () => {
+    const [zk, other] = await twoClients();
+    interfere(zk, "set", () => other.set("/old", "theirs"));
+    await zk.set("/old", "mine", { idempotent: true });
+    expect(`${(await zk.get("/old")).data}`).toBe("mine");
+  });
+
+  it("deleteRecursive gives up on a subtree that always grows", async () => {
+    const [zk, other] = await twoClients();
+    interfere(zk, "delete", () => other.create("/old/more-", "", { sequential: true }));
+    await expect(zk.deleteRecursive("/old")).rejects.toMatchObject({ code: "NOT_EMPTY" });
+  });
+
+  it("close waits for held calls only while the connection lasts", async () => {
+    const zk = await open();
+    server.pause();
+    const calls = Promise.allSettled([zk.createOrSet("/new", "1"), zk.create("/last"), zk.close()]);
+    server.refuseConnections(true);
+    await server.dropConnections();
+    expect((await calls).map(({ status }) => status)).toEqual(["rejected", "rejected", "fulfilled"]);
+  });
+});

@@ -157,3 +157,10 @@ it("a record that was created before its lock takes writes, and stays", async ()
   await sweep();
   expect(`${(await zk.get(order)).data}`).toBe("paid");
 });
+
+it("an instance whose payload has a 64-bit number can be used without its payload", () => {
+  const record = '{"name":"a","id":"1","port":80,"payload":{"node":1234567890123456789}}';
+  const instance = recipes.jsonInstances.decode(Buffer.from(record));
+  expect(instance.port).toBe(80);
+  expect(() => instance.payload).toThrow("1234567890123456789");
+});

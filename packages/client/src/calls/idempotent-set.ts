@@ -14,13 +14,17 @@ export interface Writer {
 }
 
 const UNTIL_DONE = { retries: Number.POSITIVE_INFINITY, pauseMsMax: 1000 };
+/**
+ * How often a version that was read may be outdated. Later calls wait meanwhile, and a busy znode would never yield.
+ */
+const CONFLICTS_MAX = 3;
 
 /**
  * The set also succeeds if the znode has the next version and this data.
  *
- * @param wanted - With −1, the version is read first.
+ * @param wanted - With −1, the version is read first. If others keep changing it, a plain set is sent once instead.
  */
-export function setIdempotent(
+export async function setIdempotent(
   client: Writer,
   path: string,
   data: Uint8Array | null,
@@ -29,24 +33,30 @@ export function setIdempotent(
 ): Promise<Stat> {
   /** The version of the attempt whose reply was lost. */
   let lost: number | undefined;
+  let conflicts = 0;
   const act = async () => {
-    for (;;) {
+    while (conflicts < CONFLICTS_MAX) {
       const version = lost ?? (wanted === -1 ? (await client.get(path, limits)).stat.version : wanted);
       try {
         return await client.set(path, data, { version, ...limits });
       } catch (error) {
         if (isCoordinationError(error) && error.outcome === "unknown") lost = version;
         if (!isCoordinationError(error, "BAD_VERSION")) throw error;
-        if (lost === undefined && wanted === -1) continue;
+        if (lost === undefined && wanted === -1) {
+          conflicts++;
+          continue;
+        }
         const found = await client.get(path, limits);
         const isSame = data === null ? found.isNull === true : found.isNull !== true && found.data.equals(data);
         if (isNext(found.stat.version, version) && isSame) return found.stat;
         throw error;
       }
     }
+    return undefined;
   };
   const sessionId = () => client.sessionId;
-  return repeat(act, { ...UNTIL_DONE, operation: "setData", path, isIdempotent: true, limits, sessionId });
+  const stat = await repeat(act, { ...UNTIL_DONE, operation: "setData", path, isIdempotent: true, limits, sessionId });
+  return stat ?? client.set(path, data, limits);
 }
 
 /** Versions wrap at 32 bits. Rookery and newer ZooKeeper servers skip −1, and older ones do not. */

@@ -8,7 +8,7 @@ import { networkInterfaces } from "node:os";
 import { CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { NAME, NUMBER } from "../support/checks.ts";
 import { jsonCodec } from "../support/codec.ts";
-import { exactText, parseExact } from "../support/json.ts";
+import { checkNumbers, exactText } from "../support/json.ts";
 
 /**
  * - `DYNAMIC`: the instance goes with the session of the process that registered it.
@@ -124,14 +124,15 @@ export const jsonInstances: InstanceCodec = {
     });
   },
   decode(bytes) {
-    const raw: unknown = parseExact(exactText(bytes));
+    const text = exactText(bytes);
+    const raw: unknown = JSON.parse(text);
     if (typeof raw !== "object" || raw === null || Array.isArray(raw)) throw new TypeError("not a JSON object");
     const { name, id, address, port, sslPort, payload, registrationTimeUTC, serviceType, uriSpec, enabled } =
       raw as Record<string, unknown>;
     if (typeof name !== "string" || typeof id !== "string") throw new TypeError("name and id must be strings");
     if (serviceType !== undefined && !TYPES.includes(serviceType as string))
       throw new TypeError(`serviceType is ${JSON.stringify(serviceType)}: it must be ${TYPES.join(", ")}`);
-    return Object.freeze({
+    const instance = {
       name,
       id,
       address: optional("address", "string", address),
@@ -143,7 +144,20 @@ export const jsonInstances: InstanceCodec = {
       uriSpec: specOf(uriSpec),
       // Older programs do not write this field.
       enabled: optional("enabled", "boolean", enabled) ?? true,
-    });
+    };
+    try {
+      checkNumbers(text);
+    } catch (error) {
+      // A Java service may write a 64-bit id there. Whoever needs only the address must still find the instance.
+      const get = (): never => {
+        throw new CoordinationError(
+          "BAD_ARGUMENTS",
+          `The payload of instance ${id} cannot be read: ${(error as Error).message}.`,
+        );
+      };
+      Object.defineProperty(instance, "payload", { get });
+    }
+    return Object.freeze(instance);
   },
 };
 

@@ -39,12 +39,17 @@ function magnitudeOf(text: string): string | undefined {
 /** @throws SyntaxError; TypeError for a number that would be rounded, such as a 64-bit id. */
 export function parseExact(text: string): unknown {
   const value: unknown = JSON.parse(text);
+  checkNumbers(text);
+  return value;
+}
+
+/** @param text - Valid JSON. @throws TypeError for a number that would be rounded. */
+export function checkNumbers(text: string): void {
   // `JSON.parse` shows a number's source text only from Node 21 on.
   for (const [token] of MAY_BE_INEXACT.test(text) ? text.matchAll(TOKEN) : []) {
     if (!token.startsWith('"') && !isExactNumber(token))
       throw new TypeError(`the number ${token.slice(0, 40)} would become ${Number(token)}: store it as a string`);
   }
-  return value;
 }
 
 /** A property that is undefined is left out. @throws TypeError that names the part which JSON cannot hold. */
