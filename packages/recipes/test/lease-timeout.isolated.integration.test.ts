@@ -300,3 +300,23 @@ it("all leases of a client share ten requests per timeout, and none is sent with
     await sleep(30_000);
     expect(zk.stats.callsSent).toBe(released);
   }));
+
+describe("a busy holder keeps its lease", () => {
+  it("while its renewal waits behind its own writes", () =>
+    inVirtualTime(1, async (world) => {
+      const zk = await world.client(100, 0.2, { inFlightMax: 1 });
+      await zk.create("/data");
+      // One at a time, these take 40 s.
+      const work = () => Promise.all(Array.from({ length: 400 }, () => zk.set("/data", "x")));
+      expect(await new Mutex(zk, "/lock").withLock(work)).toHaveLength(400);
+    }));
+
+  it("while a large request is on its way", () =>
+    inScene(async ({ zk, link }) => {
+      await new Mutex(zk, "/lock").withLock(() => {
+        link.stall("requests", 9000);
+        return zk.create("/large", Buffer.alloc(900_000));
+      });
+      expect(zk.stats.connections).toBe(1);
+    }));
+});

@@ -48,6 +48,8 @@ export class Call {
   readonly reject: (error: CoordinationError) => void;
   /** 0 until the request is sent. */
   xid = 0;
+  /** The size of its request, once that is sent. */
+  bytes = 0;
   /** Counts up with each call of the session. */
   position = 0;
   turn: Turn | undefined;

@@ -15,19 +15,29 @@ const CHECK_MS_MAX = 250;
  * for two thirds and is renewed every tenth, which leaves about a third for reaching another server.
  */
 const LEASE_SILENCE_FRACTION = 1 / 5;
+/** A server cannot answer a request that is still on its way. The link is assumed to carry at least 32 kB a second. */
+const BYTES_PER_MS_MIN = 32;
 
 export class Heartbeat {
   private readonly connection: Connection;
   private readonly timeoutMs: number;
   private readonly environment: Environment;
   private readonly reliance: Reliance;
+  private readonly calls: { readonly awaitedBytes: number };
   private readonly checkMs: number;
   private timer: Timer | undefined;
   /** How many checks in a row have found an unanswered request and no new input, and the input that they have seen. */
   private silentChecks = 0;
   private bytesSeen = 0;
 
-  constructor(connection: Connection, timeoutMs: number, reliance: Reliance, environment: Environment) {
+  constructor(
+    connection: Connection,
+    timeoutMs: number,
+    reliance: Reliance,
+    calls: { readonly awaitedBytes: number },
+    environment: Environment,
+  ) {
+    this.calls = calls;
     this.reliance = reliance;
     this.checkMs = Math.min(timeoutMs / 30, CHECK_MS_MAX);
     this.connection = connection;
@@ -62,8 +72,9 @@ export class Heartbeat {
     this.bytesSeen = connection.bytesReceived;
     this.silentChecks = isSilent ? this.silentChecks + 1 : 0;
     const silentMs = this.silentChecks * this.checkMs;
+    const allowedMs = this.timeoutMs * LEASE_SILENCE_FRACTION + this.calls.awaitedBytes / BYTES_PER_MS_MIN;
     // mutation: lease-leaves-early
-    if (!this.reliance.isActive || silentMs < this.timeoutMs * LEASE_SILENCE_FRACTION) return false;
+    if (!this.reliance.isActive || silentMs < allowedMs) return false;
     connection.end(new Error(`${connection.name} has been silent for ${Math.round(silentMs)} ms, and a lease is held`));
     return true;
   }

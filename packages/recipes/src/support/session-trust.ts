@@ -10,7 +10,7 @@
  *   or a request without a reply proves nothing newer.
  * - The reply must come through a leader that has its quorum. A ZooKeeper follower that is cut off answers pings and
  *   reads for `syncLimit` ticks, and a deposed leader a `sync` too, while the session runs out elsewhere. Neither can
- *   answer a write. The write that takes a lock counts. After that it is a transaction of one check, which changes
+ *   answer a write. Every write of the client counts. Without one, it sends a transaction of one check, which changes
  *   nothing and needs no permission: ZooKeeper commits a failed transaction too.
  * - The last third of the timeout is the margin for all assumptions below together.
  *
@@ -120,6 +120,7 @@ export class SessionTrust {
 
   /** Ends the leases if their time is over. After a pause of the process, that is before any timer has run. */
   checkClock(): void {
+    this.acceptOwnWrites();
     if (this.holders.size > 0 && this.leftMs <= 0) {
       this.lose("CONNECTION_LOSS");
     }
@@ -145,6 +146,15 @@ export class SessionTrust {
       }
     }
     this.accept(contact);
+  }
+
+  /** A renewal waits behind the holder's own calls, so their replies must count too. */
+  private acceptOwnWrites(): void {
+    const ageMs = this.client.confirmedWriteAgeMs;
+    if (Number.isFinite(ageMs)) {
+      const { monotonicMs, wallMs, timeoutMs } = this.contactNow();
+      this.accept({ monotonicMs: monotonicMs - ageMs, wallMs: wallMs - ageMs, timeoutMs });
+    }
   }
 
   private contactNow(): Contact {
