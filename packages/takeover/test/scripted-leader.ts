@@ -101,7 +101,7 @@ export class Call {
     this.#socket.write(packet);
   }
 
-  snap(zxid: bigint, znodes: readonly SentZnode[] = [], createdAtRoot = 0): void {
+  snap(zxid: bigint, znodes: readonly SentZnode[] = [], createdAtRoot = 0, sessions: readonly bigint[] = []): void {
     this.say(PACKET.snap, zxid);
     const own: SentZnode[] = [
       ["", "", 0n, createdAtRoot],
@@ -110,7 +110,11 @@ export class Call {
       ["/zookeeper/config", LINES],
     ];
     const state = bytesOf((out) => {
-      out.int(0);
+      out.int(sessions.length);
+      for (const session of sessions) {
+        out.long(session);
+        out.int(300_000);
+      }
       out.int(0);
       for (const [path, data = "", czxid = 0n, created = 0] of [...own, ...znodes]) {
         out.string(path);

@@ -511,6 +511,6 @@ describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
       await expect(copyOfRookerys()).rejects.toThrow("ZooKeeper may have newer writes");
     // A schedule that goes on must not record that nothing was written since.
     await expect(backUp(dataDir, join(work, "backups/"))).rejects.toThrow("ZooKeeper may have newer writes");
-    await expect(backUp(dataDir, join(work, "backups/"), true)).rejects.toThrow("No leader confirm");
+    await expect(backUp(dataDir, join(work, "backups/"), true)).rejects.toThrow("ZooKeeper may have newer writes");
   });
 });

@@ -13,9 +13,9 @@ let running: RunningServer | undefined;
 
 export function reportOnSigquit(logger: Logger): void {
   // An operator has asked for this line, so the log level does not apply.
-  const always = logger.child({}, { level: "info" });
+  const reportLogger = logger.child({}, { level: "info" });
   process.on("SIGQUIT", () => {
-    always.info(
+    reportLogger.info(
       { code: "DIAGNOSTIC_REPORT", server: running && serverFacts(running), ...processFacts() },
       "diagnostic report",
     );

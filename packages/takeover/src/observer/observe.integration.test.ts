@@ -173,7 +173,7 @@ describe("an observer of ZooKeeper's", () => {
     await disturb(await observer.leader.greet(2));
     const call = await observer.leader.greet(2);
     expect(call.asksFrom).toBe(0n);
-    call.snap(at(2, 5), [["/a", "anew", at(2, 5)]]);
+    call.snap(at(2, 5), [["/a", "anew", at(2, 5)]], 0, [session]);
     await call.upToDate();
     await confirm(call, session);
     expect(`${(await retry(() => client.get("/a"))).data}`).toBe("anew");
