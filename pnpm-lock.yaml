@@ -1204,6 +1204,12 @@ importers:
       '@rookery/recipes':
         specifier: workspace:^
         version: link:../../packages/recipes
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../../packages/storage
+      '@rookery/storage-lmdb':
+        specifier: workspace:^
+        version: link:../../packages/storage-lmdb
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite

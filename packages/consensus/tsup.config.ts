@@ -1,5 +1,5 @@
 import { defineConfig } from "tsup";
-import { KEEP_CONST } from "../../tools/git-install/keep-const.mjs";
+import { KEEP_CONST } from "../../keep-const.mjs";
 
 export default defineConfig({
   entry: ["src/index.ts", "src/internal.ts"],

@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { defineConfig } from "tsup";
-import { KEEP_CONST } from "../../tools/git-install/keep-const.mjs";
+import { KEEP_CONST } from "../../keep-const.mjs";
 import { writeGeneratedTypes } from "./generated-types.mjs";
 
 const { resolve } = createRequire(import.meta.url);

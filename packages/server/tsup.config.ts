@@ -1,6 +1,6 @@
 import { copyFile, writeFile } from "node:fs/promises";
 import { defineConfig } from "tsup";
-import { KEEP_CONST } from "../../tools/git-install/keep-const.mjs";
+import { KEEP_CONST } from "../../keep-const.mjs";
 
 /**
  * Both formats share one set of declarations, so that a class is one type in a project that mixes them. With

@@ -31,7 +31,7 @@ const sources = new Map(
 // npm shows these lines only with --foreground-scripts.
 console.error("Building Rookery (1/3): the libraries");
 const { build } = await import("esbuild");
-const { withConst } = await import("./keep-const.mjs");
+const { withConst } = await import("../../keep-const.mjs");
 const manifest = JSON.parse(readFileSync("package.json", "utf8"));
 /** @type {import("esbuild").BuildOptions} */
 const options = {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withConst } from "./keep-const.mjs";
+import { withConst } from "../../keep-const.mjs";
 
 it("declares a top-level variable as const if only its contents change", () => {
   const uses = "function f() { var c = 3; a.x = b[0] = -b; a[0]++; for (const d of a) g(d); }";

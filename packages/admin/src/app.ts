@@ -34,12 +34,12 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   app.get("/metrics", () => answerMetrics(attached, options));
 
   const health = (name: "livez" | "readyz") => (context: Context<AdminEnv>) => {
-    const { port, stage, standby } = attached;
+    const { api, stage, standby } = attached;
     const asker = context.req.query("for") ?? "clients";
     if (asker !== "clients" && asker !== "members")
       return context.text(`for=${JSON.stringify(asker.slice(0, 100))}: must be clients or members\n`, 400);
     const starting = { name: "leader", ok: false, why: standby?.().text ?? stage };
-    const checks = port?.health(asker) ?? [{ name: "process", ok: true, why: undefined }, starting];
+    const checks = api?.health(asker) ?? [{ name: "process", ok: true, why: undefined }, starting];
     const { status, text } = healthOf(name, checks, context.req.query("verbose") !== undefined);
     return context.text(text, status);
   };
@@ -58,7 +58,7 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
       isRelayed: isRelayed(context, options),
       subject: subjectOf(socket),
     };
-    return authentication.rejection(attached.port, caller, access);
+    return authentication.rejection(attached.api, caller, access);
   };
   addSnapshots(app, options, attached, rejectionOf, nowMs);
 
@@ -68,17 +68,17 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   app.all(`${commandUrl}/:name`, async (context) => {
     const { req } = context;
     const name = req.param("name");
-    const { port, standby } = attached;
-    if (port === undefined && standby !== undefined && commands.find(name) === commands.find("monitor"))
+    const { api, standby } = attached;
+    if (api === undefined && standby !== undefined && commands.find(name) === commands.find("monitor"))
       return answer(200, { ...standby().figures, command: "monitor", error: null });
-    if (port === undefined) return answer(200, { command: name, error: NOT_SERVING });
+    if (api === undefined) return answer(200, { command: name, error: NOT_SERVING });
     const body = req.method === "POST" ? await bodyOf(context) : undefined;
     if (body === TOO_LONG) return answer(413, { command: name, error: `the body is longer than ${BODY_MAX} bytes` });
     if (req.method === "POST" && !context.env.incoming.complete)
       return answer(400, { command: name, error: "the body broke off" });
     const rejection = (access: Access) => rejectionOf(context, access);
     const query = new URL(req.url).searchParams;
-    const { status, json } = await commands.run({ method: req.method, name, port, options, query, body, rejection });
+    const { status, json } = await commands.run({ method: req.method, name, api, options, query, body, rejection });
     return answer(status, json);
   });
 

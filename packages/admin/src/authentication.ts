@@ -2,7 +2,7 @@
  * Authentication by `Authorization: digest user:password`, `ip` or `x509`, as for ZooKeeper's admin commands, with a
  * bound on how often passwords may be guessed. The member decides whether the proven identity is enough.
  */
-import type { AdminPort, AdminScope, Permit } from "@rookery/server";
+import type { AdminApi, AdminScope, Permit } from "@rookery/server";
 
 /**
  * How many wrong credentials all callers together may send in a minute. After that, passwords are refused unchecked.
@@ -62,47 +62,47 @@ export class Authentication {
   }
 
   /** Undefined if the caller may use a route with this access. */
-  rejection(port: AdminPort | undefined, caller: Caller, { scope, usesTree }: Access): Rejection | undefined {
-    if (port === undefined) return PERMIT_ERRORS.denied;
-    const verdict = scope === undefined ? "granted" : this.permit(port, caller, scope);
+  rejection(api: AdminApi | undefined, caller: Caller, { scope, usesTree }: Access): Rejection | undefined {
+    if (api === undefined) return PERMIT_ERRORS.denied;
+    const verdict = scope === undefined ? "granted" : this.permit(api, caller, scope);
     if (verdict !== "granted") return PERMIT_ERRORS[verdict];
-    return usesTree ? this.admit(port, caller) : undefined;
+    return usesTree ? this.admit(api, caller) : undefined;
   }
 
-  private permit(port: AdminPort, { header, address, subject }: Caller, scope: AdminScope): Verdict {
+  private permit(api: AdminApi, { header, address, subject }: Caller, scope: AdminScope): Verdict {
     if (header === undefined) return "missing";
     // The connection itself proves `ip` and `x509`, so the limit on guesses does not apply.
     const [, proven] = /^(ip|x509)(?: \S*)?$/.exec(header) ?? [];
-    if (proven !== undefined) return this.decide(port.authorize(proven, "", address, subject, scope));
+    if (proven !== undefined) return this.decide(api.authorize(proven, "", address, subject, scope));
     const parts = header.length > HEADER_MAX ? [] : header.split(" ");
     const [scheme = "", credentials = ""] = parts;
     return this.attempt(() =>
-      parts.length === 2 ? port.authorize(scheme, credentials, address, undefined, scope) : "unknown",
+      parts.length === 2 ? api.authorize(scheme, credentials, address, undefined, scope) : "unknown",
     );
   }
 
   /** @param credentials - `user:password`. */
-  permitDigest(port: AdminPort, credentials: string, address: string, scope: AdminScope): Verdict {
-    return this.attempt(() => port.authorize("digest", credentials, address, undefined, scope));
+  permitDigest(api: AdminApi, credentials: string, address: string, scope: AdminScope): Verdict {
+    return this.attempt(() => api.authorize("digest", credentials, address, undefined, scope));
   }
 
-  private admit(port: AdminPort, { header = "", ...visitor }: Caller): Rejection | undefined {
-    const { demand } = port.console.admit(visitor);
+  private admit(api: AdminApi, { header = "", ...visitor }: Caller): Rejection | undefined {
+    const { demand } = api.console.admit(visitor);
     if (demand === undefined) return undefined;
     const [, credentials] = header.length > HEADER_MAX ? [] : (/^digest (.+)$/.exec(header) ?? []);
     if (credentials === undefined)
       return [`${demand}. A password goes into the header Authorization: digest USER:PASSWORD`, 403];
     const verdict = this.attempt(() =>
-      port.console.admit({ ...visitor, credentials }).demand === undefined ? "granted" : "denied",
+      api.console.admit({ ...visitor, credentials }).demand === undefined ? "granted" : "denied",
     );
     if (verdict === "granted") return undefined;
     return verdict === "too many" ? PERMIT_ERRORS[verdict] : [demand, 403];
   }
 
   /** Whether the settings or the JAAS file have this `user:password`. */
-  verify(port: AdminPort, credentials: string, address: string): Verdict {
+  verify(api: AdminApi, credentials: string, address: string): Verdict {
     return this.attempt(() => {
-      const { identities } = port.console.admit({ address, credentials });
+      const { identities } = api.console.admit({ address, credentials });
       return identities.some(({ scheme }) => scheme === "super" || scheme === "sasl") ? "granted" : "unknown";
     });
   }

@@ -1,6 +1,6 @@
 /**
  * The admin port of a Rookery member: ZooKeeper's commands, health, metrics, and the console with its HTTP interface.
- * It reads the member through `AdminPort` of `@rookery/server`, and keeps no state of the member. It has no part in the
+ * It reads the member through `AdminApi` of `@rookery/server`, and keeps no state of the member. It has no part in the
  * work for clients.
  */
 

@@ -1,6 +1,6 @@
 /** What the routes of the admin port know besides the request: its connection, and the server behind them. */
 import type { HttpBindings } from "@hono/node-server";
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 
 /** A snapshot in ZooKeeper's format, in a file that stays for a while. */
 export interface TakenSnapshot {
@@ -26,7 +26,7 @@ export interface AdminEnv {
 /** What the routes need of the server behind them. */
 export interface Attached {
   /** Undefined before the member has started and after it has stopped. */
-  readonly port: AdminPort | undefined;
+  readonly api: AdminApi | undefined;
   /** What the server does while there is no port, such as "the server is starting". */
   readonly stage: string;
   /** Reports what the program does instead of running a member, if it does anything. */

@@ -2,7 +2,7 @@
  * The admin port, and a separate port for Prometheus if there is one. They answer from before their member starts until
  * after it has stopped.
  */
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 import { makeApp } from "./app.ts";
 import { type HttpServer, serveHttp } from "./http.ts";
 import { makeMetricsApp } from "./metrics/app.ts";
@@ -16,7 +16,7 @@ export interface AdminServer {
    * @param takeSnapshot - Undefined if the program that runs the member takes no snapshots.
    * @param restoreSnapshot - Undefined if the member's data cannot be replaced while it runs.
    */
-  attach(port: AdminPort, takeSnapshot?: Attached["takeSnapshot"], restoreSnapshot?: Attached["restoreSnapshot"]): void;
+  attach(api: AdminApi, takeSnapshot?: Attached["takeSnapshot"], restoreSnapshot?: Attached["restoreSnapshot"]): void;
   /** The member has stopped. `stage` gives probes the reason, such as "the server has stopped". */
   detach(stage: string): void;
   /** Until a member is attached, metrics, probes and the console report what this function returns. */
@@ -31,7 +31,7 @@ export async function startAdminServer(given: Partial<AdminOptions> = {}): Promi
   const { app, console } = makeApp(options, attached, () => performance.now());
   try {
     const server = withMember(
-      await serveHttp(app, options, () => attached.port?.count("insecureConnections")),
+      await serveHttp(app, options, () => attached.api?.count("insecureConnections")),
       attached,
     );
     return {
@@ -57,19 +57,19 @@ export async function startMetricsServer(given: Partial<MetricsOptions> = {}): P
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 function newAttached(): Mutable<Attached> {
-  return { port: undefined, stage: "the server is starting" };
+  return { api: undefined, stage: "the server is starting" };
 }
 
 function withMember({ address, stop }: HttpServer, attached: Mutable<Attached>): AdminServer {
   return {
     address,
-    attach(port, takeSnapshot, restoreSnapshot) {
-      attached.port = port as AdminPort;
+    attach(api, takeSnapshot, restoreSnapshot) {
+      attached.api = api as AdminApi;
       attached.takeSnapshot = takeSnapshot;
       attached.restoreSnapshot = restoreSnapshot;
     },
     detach(stage) {
-      attached.port = undefined;
+      attached.api = undefined;
       attached.stage = stage;
     },
     standBy(standby) {

@@ -36,8 +36,8 @@ export function addSnapshots(
   const snapshot = async (context: Context<AdminEnv>): Promise<Response> => {
     const refusal = refusalOf("snapshot", context, "data");
     if (refusal !== undefined) return refusal;
-    const { port, takeSnapshot } = attached;
-    const aclGeneration = port?.aclGeneration();
+    const { api, takeSnapshot } = attached;
+    const aclGeneration = api?.aclGeneration();
     if (!snapshotEnabled || takeSnapshot === undefined) {
       return answer(
         503,
@@ -47,7 +47,7 @@ export function addSnapshots(
     }
     // ZooKeeper treats this interval as microseconds, despite its name. Scripts that ask every minute rely on that.
     if (nowMs() - lastMs < rateLimitMs / 1000) {
-      attached.port?.count("snapshotsLimited");
+      attached.api?.count("snapshotsLimited");
       return answer(429, "snapshot", null);
     }
     lastMs = nowMs();
@@ -55,11 +55,11 @@ export function addSnapshots(
     try {
       taken = await takeSnapshot();
     } catch (error) {
-      attached.port?.count("snapshotErrors");
+      attached.api?.count("snapshotErrors");
       return answer(500, "snapshot", (error as Error).message);
     }
     // The snapshot may hold a protected znode that a client has created meanwhile, and perhaps deleted again.
-    const hasNewAcls = attached.port !== port || port?.aclGeneration() !== aclGeneration;
+    const hasNewAcls = attached.api !== api || api?.aclGeneration() !== aclGeneration;
     const lateRefusal = refusalOf("snapshot", context, hasNewAcls ? "history" : "data");
     if (lateRefusal !== undefined) return lateRefusal;
     const facts = { last_zxid: `0x${taken.zxid.toString(16)}`, snapshot_size: `${taken.bytes}` };
@@ -70,7 +70,7 @@ export function addSnapshots(
   let restoredMs = Number.NEGATIVE_INFINITY;
   let isRestoring = false;
   const restore = async (context: Context<AdminEnv>): Promise<Response> => {
-    if (attached.port === undefined) return answer(503, "restore", `Not now: ${attached.stage}`);
+    if (attached.api === undefined) return answer(503, "restore", `Not now: ${attached.stage}`);
     const refusal = refusalOf("restore", context, "data");
     if (refusal !== undefined) return refusal;
     if (context.req.method !== "POST")
@@ -79,7 +79,7 @@ export function addSnapshots(
     if (!restoreEnabled) return answer(503, "restore", "Restores are disabled (admin.restore.enabled)");
     if (restoreSnapshot === undefined) return answer(503, "restore", ENSEMBLE);
     if (isRestoring || nowMs() - restoredMs < rateLimitMs) {
-      attached.port.count("restoresLimited");
+      attached.api.count("restoresLimited");
       return answer(429, "restore", null);
     }
     isRestoring = true;
@@ -90,10 +90,10 @@ export function addSnapshots(
       const zxid = await restoreSnapshot(body as AsyncIterable<Uint8Array>);
       restoredMs = nowMs();
       // The restore has restarted the member, so it is counted in the new member's metrics.
-      attached.port?.countRestore(restoredMs - begunMs);
+      attached.api?.countRestore(restoredMs - begunMs);
       return answer(200, "restore", null, {}, { last_zxid: zxid });
     } catch (error) {
-      attached.port?.count("restoreErrors");
+      attached.api?.count("restoreErrors");
       return answer(error instanceof BadSnapshotError ? 400 : 500, "restore", (error as Error).message);
     } finally {
       isRestoring = false;

@@ -208,7 +208,7 @@ async function visit(
   more?: Partial<Attached>,
 ) {
   const attached: Attached = {
-    port: server.admin,
+    api: server.admin,
     stage: "",
     takeSnapshot: async () => ({ path: "", zxid: 1n, bytes: 0 }),
     restoreSnapshot: async () => 1n,

@@ -9,14 +9,13 @@ export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
 export type { PeerHandlers, PeerNetwork } from "./ensemble/peer-network-interface.ts";
 export type { LimitsDocument } from "./limits-document.ts";
 export type { Logger } from "./logger.ts";
-export type { PathLoad } from "./member/base/hot-paths.ts";
+export type { PathLoad } from "./member/metrics/hot-paths.ts";
 export type { ToleranceSummary } from "./member/roles/failure-tolerance.ts";
 export type { EnsembleMember, EnsembleOptions, ServerOptions, SettledOptions } from "./options.ts";
-export type { AdminScope, Permit } from "./report/admin-authorization.ts";
 export type {
+  AdminApi,
   AdminEvent,
-  AdminPort,
-  ClusterPort,
+  ClusterApi,
   ConfigurationFacts,
   ConnectionFacts,
   LearnerFacts,
@@ -24,17 +23,18 @@ export type {
   SessionFacts,
   Sizes,
   SlowRequestFacts,
-} from "./report/admin-port.ts";
+} from "./report/admin-api.ts";
+export type { AdminScope, Permit } from "./report/admin-authorization.ts";
 export type {
   Admission,
-  ConsolePort,
+  ConsoleApi,
   Identities,
   MemberSample,
   Visitor,
   WatcherFacts,
   ZnodeContent,
   ZnodeFacts,
-} from "./report/console-port.ts";
+} from "./report/console-api.ts";
 export type { ConsoleChange, ConsoleUser, ConsoleWatcher, SeenZnode } from "./report/console-sessions.ts";
 export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";

@@ -29,11 +29,14 @@ export { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
 export { changeLimits, LIMITS_PATH, LimitsError, readLimits } from "./limits-document.ts";
 export { LOG_LEVELS, logLevelOf } from "./log-level-aliases.ts";
 export { SILENT } from "./logger.ts";
-export type { Bounds } from "./member/base/bounds.ts";
-export { IdentityReader } from "./member/base/identity-codec.ts";
 export type { Client } from "./member/clients/client.ts";
+export { IdentityReader } from "./member/clients/identity-codec.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
+export { isChange, keepsMembers } from "./member/membership/membership.ts";
+export { ConsensusError } from "./member/replication/replication.ts";
+export type { Bounds } from "./member/scheduling/bounds.ts";
 export { isMove } from "./member/sessions/failover-rules.ts";
+export { fetchState } from "./member/snapshots/corrupt-state-recovery.ts";
 export {
   clusterIdOf,
   foundersId,
@@ -42,13 +45,10 @@ export {
   writeEpochMembers,
   writeEpochs,
   writeMembers,
-} from "./member/state/boot.ts";
-export { fetchState } from "./member/state/corrupt-state-recovery.ts";
-export { isChange, keepsMembers } from "./member/state/membership.ts";
-export { countsAsEmpty } from "./member/state/misconfigured-first-start.ts";
-export { othersIn, publishedIn } from "./member/state/offline-membership.ts";
-export { ConsensusError } from "./member/state/replication.ts";
-export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/state/restore-record.ts";
+} from "./member/startup/boot.ts";
+export { countsAsEmpty } from "./member/startup/misconfigured-first-start.ts";
+export { othersIn, publishedIn } from "./member/startup/offline-membership.ts";
+export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/startup/restore-record.ts";
 export { budgetOf } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { DEFAULT_BOUNDS } from "./member/base/bounds.ts";
+import { DEFAULT_BOUNDS } from "./member/scheduling/bounds.ts";
 import { budgetOf } from "./memory-budget.ts";
 import { DEFAULT_OPTIONS } from "./options.ts";
 

@@ -5,7 +5,7 @@
  */
 import { DEFAULT_LIMITS, type Limits } from "@rookery/consensus";
 import type { Memory } from "@rookery/storage/internal";
-import { type Bounds, DEFAULT_BOUNDS } from "./member/base/bounds.ts";
+import { type Bounds, DEFAULT_BOUNDS } from "./member/scheduling/bounds.ts";
 import type { ServerOptions } from "./options.ts";
 
 const MIB = 2 ** 20;

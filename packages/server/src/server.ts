@@ -10,7 +10,7 @@ import { hostsOf } from "./ensemble/addresses.ts";
 import type { PeerNetwork } from "./ensemble/peer-network-interface.ts";
 import { type Logger, SILENT } from "./logger.ts";
 import { Member } from "./member/member.ts";
-import { fetchState } from "./member/state/corrupt-state-recovery.ts";
+import { fetchState } from "./member/snapshots/corrupt-state-recovery.ts";
 import { budgetOf, type MemoryBudget } from "./memory-budget.ts";
 import { watchMemory } from "./memory-limit-watcher.ts";
 import type { AnswerWord } from "./net/client-link.ts";
@@ -21,7 +21,8 @@ import { DEFAULT_OPTIONS, type EnsembleOptions, type ServerOptions, type Settled
 import { meshSettingsOf } from "./peer/mesh-options.ts";
 import { PeerMesh } from "./peer/peer-mesh.ts";
 import { PeerSecurity } from "./peer/peer-security.ts";
-import { type AdminPort, adminPortOf } from "./report/admin-port.ts";
+import type { AdminApi } from "./report/admin-api.ts";
+import { adminApiOf } from "./report/member-admin-api.ts";
 import { Report } from "./report/report.ts";
 import { answerWord } from "./report/words.ts";
 import { RUNTIME } from "./runtime.ts";
@@ -59,7 +60,7 @@ export interface RunningServer extends AsyncDisposable {
    */
   commitConfirmed(timeoutMs?: number): Promise<boolean>;
   /** What tools for operators may ask and do. */
-  readonly admin: AdminPort;
+  readonly admin: AdminApi;
   /** Takes no more connections, lets what is in flight finish, closes clients and the engine. */
   stop(): Promise<void>;
   /**
@@ -160,7 +161,7 @@ export async function startServerOn(
       plain: bound.plain && reachable(full.clientPortAddress, bound.plain),
       secure: bound.secure && reachable(full.secureClientPortAddress ?? full.clientPortAddress, bound.secure),
     };
-    const server = running(engine, member, listener, addresses, identity, adminPortOf(report));
+    const server = running(engine, member, listener, addresses, identity, adminApiOf(report));
     const monitor = new UtilizationMonitor(runtime, logger, listener.threads?.loops ?? []);
     report.threadGauges = () => monitor.gauges;
     const watch = watchMemory(runtime, memory, (changed) => {
@@ -281,7 +282,7 @@ function running(
   listener: Listener,
   { plain, secure }: { readonly [K in keyof ClientAddresses]: RunningServer["address"] | undefined },
   identity: TlsIdentity | undefined,
-  admin: AdminPort,
+  admin: AdminApi,
 ): RunningServer {
   const address = plain ?? secure;
   if (address === undefined) throw new Error("there is no client port: set clientPort or secureClientPort");

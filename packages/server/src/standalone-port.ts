@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import type { StorageEngine } from "@rookery/storage";
 import { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
 import type { Logger } from "./logger.ts";
-import { lineageIn } from "./member/state/restore-record.ts";
+import { lineageIn } from "./member/startup/restore-record.ts";
 import { DEFAULT_OPTIONS, type EnsembleOptions } from "./options.ts";
 import { RUNTIME } from "./runtime.ts";
 import { meshOf } from "./server.ts";

@@ -68,7 +68,7 @@ const MAY_USE = new Map(
 const SHARED_TOOLS = ["tools/stage", "tools/testkit"];
 
 /** A step of the packages' builds. It is in no package, because the build for a git URL runs it without pnpm. */
-const BUILD_STEP = "../../tools/git-install/keep-const.mjs";
+const BUILD_STEP = "../../keep-const.mjs";
 
 /** The siblings that a package may import for types only, so that positions, entries and messages are defined once. */
 const MAY_NAME_TYPES_OF = new Map(Object.entries({ consensus: ["protocol"], storage: ["protocol"] }));
@@ -341,5 +341,5 @@ function leaves(path, from) {
 
 /** @param {string} path */
 export function isTest(path) {
-  return path.endsWith(".test.ts") || path.startsWith("test/") || path.startsWith("bench/");
+  return path.endsWith(".test.ts") || path.startsWith("test/");
 }

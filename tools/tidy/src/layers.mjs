@@ -6,7 +6,7 @@ import { importsOf } from "./checks.mjs";
 
 /**
  * The parts of `packages/server/src`, from the bottom up. Parts of one layer may import each other. A part is a
- * directory without the subdirectories that are listed, or a file directly in `src`.
+ * file, or a directory without the files and subdirectories that are listed.
  */
 const SERVER_LAYERS = [
   ["log-level-aliases.ts", "logger.ts", "limits-document.ts", "runtime-interfaces.ts", "java-text.ts"],
@@ -16,8 +16,11 @@ const SERVER_LAYERS = [
   ["options.ts", "sasl/"],
   ["ensemble/", "start-options.ts"],
   ["identity/"],
-  ["member/base/"],
-  ["member/state/", "memory-budget.ts", "time-slice.ts"],
+  ["member/context.ts", "member/metrics/", "member/scheduling/"],
+  ["member/startup/", "memory-budget.ts", "time-slice.ts"],
+  ["member/disk-space/"],
+  ["member/replication/", "member/snapshots/"],
+  ["member/membership/"],
   ["member/clients/", "member/sessions/"],
   ["audit/", "member/roles/"],
   ["member/admission/"],

@@ -11,21 +11,21 @@ function problemsOf(sources: Record<string, string>): readonly string[] {
 describe("the layers of the server", () => {
   it("allow imports that point down or stay in their layer", () => {
     const sources = {
-      "src/member/roles/a.ts": 'import { b } from "../state/b.ts";\nimport { c } from "./c.ts";',
+      "src/member/roles/a.ts": 'import { b } from "../replication/b.ts";\nimport { c } from "./c.ts";',
       "src/sasl/d.ts": 'import type { E } from "../options.ts";\nimport { f } from "@rookery/tree";',
     };
     expect(problemsOf(sources)).toEqual([]);
   });
 
   it("report an import that points up, even of a type, with its file and line", () => {
-    expect(problemsOf({ "src/identity/a.ts": '\nimport type { B } from "../member/state/b.ts";' })).toEqual([
-      "packages/server/src/identity/a.ts:2: identity/ may not import member/state/, which is above it in tools/tidy/src/layers.mjs",
+    expect(problemsOf({ "src/identity/a.ts": '\nimport type { B } from "../member/replication/b.ts";' })).toEqual([
+      "packages/server/src/identity/a.ts:2: identity/ may not import member/replication/, which is above it in tools/tidy/src/layers.mjs",
     ]);
   });
 
   it("place a listed subdirectory below its parent, both as importer and as target", () => {
-    expect(problemsOf({ "src/member/a.ts": 'import type { B } from "./base/b.ts";' })).toEqual([]);
-    expect(problemsOf({ "src/member/base/b.ts": 'import { a } from "../a.ts";' })).toHaveLength(1);
+    expect(problemsOf({ "src/member/a.ts": 'import type { B } from "./metrics/b.ts";' })).toEqual([]);
+    expect(problemsOf({ "src/member/metrics/b.ts": 'import { a } from "../a.ts";' })).toHaveLength(1);
   });
 
   it("ask for the layer of a new part, and ignore tests", () => {

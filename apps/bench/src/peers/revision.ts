@@ -18,7 +18,7 @@ const SERVER_SOURCES = [
   "apps/rookery",
   "pnpm-lock.yaml",
   "tsconfig.base.json",
-  "tools/git-install/keep-const.mjs",
+  "keep-const.mjs",
   ":!*.md",
   ":!*.test.ts",
 ];

@@ -9,9 +9,9 @@ import type { StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { BackupService, type Control, openControl } from "../control/control.ts";
 import { run as runProgram } from "../program.ts";
 import { backup } from "./backup.ts";
-import { BackupService, type Control, openControl } from "./control.ts";
 import { restore, verify } from "./restore.ts";
 
 let work: string;

@@ -5,14 +5,14 @@ import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { BackupDirectory, backUp, type Run, type Verified } from "@rookery/backup";
 import { Check, checked, compressed, zxidText } from "@rookery/backup/internal";
-import { isServed } from "./control.ts";
+import { isServed } from "../control/control.ts";
+import { writeNewFile } from "../stored-data/new-file.ts";
+import { Progress, sizeText } from "../stored-data/progress.ts";
+import { Refusal } from "../stored-data/refusal.ts";
+import { openSource, type Source, type SourceServer } from "../stored-data/source.ts";
 import { recordAttempt, recordBackup } from "./last-backup.ts";
 import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";
-import { writeNewFile } from "./new-file.ts";
 import { othersNote } from "./other-ensembles.ts";
-import { Progress, sizeText } from "./progress.ts";
-import { Refusal } from "./refusal.ts";
-import { openSource, type Source, type SourceServer } from "./source.ts";
 import { unlessStalled, type Watched } from "./stall.ts";
 
 export interface BackupRequest extends SourceServer {

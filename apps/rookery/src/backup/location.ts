@@ -10,8 +10,8 @@ import {
   type Part,
   s3Bucket,
 } from "@rookery/backup";
-import { bucketAt } from "./aws-settings.ts";
-import { Refusal } from "./refusal.ts";
+import { bucketAt } from "../aws/aws-settings.ts";
+import { Refusal } from "../stored-data/refusal.ts";
 
 const IS_BACKUP = /\.backup(\.\w+)*$/;
 

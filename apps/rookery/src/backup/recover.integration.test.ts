@@ -12,9 +12,9 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { prepareDirectory } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
+import { readStopped } from "../stored-data/source.ts";
 import { backup } from "./backup.ts";
 import { type RecoverRequest, recover } from "./recover.ts";
-import { readStopped } from "./source.ts";
 
 /** Serves a data directory, creates a znode, and returns the cluster id and the names below the root. */
 async function visit(directory: string, path: string, logFolder?: string) {

@@ -15,14 +15,14 @@ import { checkLogOwner } from "@rookery/storage-lmdb/internal";
 import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
-import { type Accepted, accept, type Loss, objectionTo } from "./losses.ts";
-import { logLosses, lostLogText } from "./lost-log.ts";
-import { fillDirectory, myidIn } from "./new-directory.ts";
-import { askOthers, lostHostsText, newerWrites } from "./other-servers.ts";
-import { Progress } from "./progress.ts";
-import { Refusal } from "./refusal.ts";
-import { readStopped } from "./source.ts";
-import { writesOfZooKeeper } from "./takeover-sides.ts";
+import { type Accepted, accept, type Loss, objectionTo } from "../stored-data/losses.ts";
+import { logLosses, lostLogText } from "../stored-data/lost-log.ts";
+import { fillDirectory, myidIn } from "../stored-data/new-directory.ts";
+import { askOthers, lostHostsText, newerWrites } from "../stored-data/other-servers.ts";
+import { Progress } from "../stored-data/progress.ts";
+import { Refusal } from "../stored-data/refusal.ts";
+import { readStopped } from "../stored-data/source.ts";
+import { writesOfZooKeeper } from "../stored-data/takeover-sides.ts";
 
 export interface RecoverRequest {
   readonly directory: string;

@@ -17,13 +17,13 @@ import { STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
+import { type Accepted, accept } from "../stored-data/losses.ts";
+import { fillDirectory } from "../stored-data/new-directory.ts";
+import { askOthers, lostHostsText, newerWrites, writesOfPredecessor } from "../stored-data/other-servers.ts";
+import { Progress, sizeText } from "../stored-data/progress.ts";
+import { Refusal } from "../stored-data/refusal.ts";
+import { readStopped } from "../stored-data/source.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
-import { type Accepted, accept } from "./losses.ts";
-import { fillDirectory } from "./new-directory.ts";
-import { askOthers, lostHostsText, newerWrites, writesOfPredecessor } from "./other-servers.ts";
-import { Progress, sizeText } from "./progress.ts";
-import { Refusal } from "./refusal.ts";
-import { readStopped } from "./source.ts";
 
 export interface RestoreRequest {
   /** The data directory to make. */

@@ -4,7 +4,7 @@
  * container. This is no guarantee: Node takes memory before the first check.
  */
 import { anonymousBytes, type GroupMemory, groupGauge } from "@rookery/storage/internal";
-import { Refusal } from "./refusal.ts";
+import { Refusal } from "../stored-data/refusal.ts";
 
 const MIB = 2 ** 20;
 /** For the kernel's own needs, and for what both processes allocate until the command has ended. */

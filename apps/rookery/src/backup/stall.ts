@@ -3,7 +3,7 @@
  * the time without progress, and not the total, which depends on the amount of data.
  */
 import { printError } from "../errors.ts";
-import { Refusal } from "./refusal.ts";
+import { Refusal } from "../stored-data/refusal.ts";
 
 /**
  * The time is counted in ticks, so that a suspended process does not take its pause for a stall. An hour covers the

@@ -4,7 +4,7 @@ import type { AdminOptions, AdminServer, Standby } from "@rookery/admin";
 import type { MetricsOptions, RestoreSnapshot, TakenSnapshot } from "@rookery/admin/internal";
 import { type SettingKey, toOptions, type Values } from "@rookery/config";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
-import type { AdminPort, SecurePort, TlsOptions } from "@rookery/server";
+import type { AdminApi, SecurePort, TlsOptions } from "@rookery/server";
 import type { Logger } from "pino";
 import { type LastBackup, watchLastBackup } from "../backup/last-backup.ts";
 
@@ -31,8 +31,8 @@ export class OperatorPorts {
     this.consoleScheme = isSecure ? "https" : "http";
   }
 
-  attach(port: AdminPort, takeSnapshot: () => Promise<TakenSnapshot>, restore: RestoreSnapshot | undefined): void {
-    for (const server of this.ports) server.attach(port, takeSnapshot, restore);
+  attach(api: AdminApi, takeSnapshot: () => Promise<TakenSnapshot>, restore: RestoreSnapshot | undefined): void {
+    for (const server of this.ports) server.attach(api, takeSnapshot, restore);
   }
 
   /** @param stage - The reason that health probes get while there is no server. */

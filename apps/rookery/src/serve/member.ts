@@ -8,8 +8,8 @@ import type { AuthenticationProvider, OwnPeers, RunningServer } from "@rookery/s
 import type { AuditSink } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
-import type { Control } from "../backup/control.ts";
-import type { Replacement } from "../backup/replacement.ts";
+import type { Control } from "../control/control.ts";
+import type { Replacement } from "../control/replacement.ts";
 import { printError, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";
@@ -137,9 +137,9 @@ async function runOnce(
 ): Promise<number | Replacement | undefined> {
   const { DEFAULT_OPTIONS } = await import("@rookery/server/internal");
   const { STATE_TABLES, startServer } = await import("@rookery/server");
-  const { BackupService, openControl } = await import("../backup/control.ts");
-  const { takeSnapshot, watchSnapshotSpace } = await import("../backup/snapshots.ts");
-  const { restoreSnapshot } = await import("../backup/replacement.ts");
+  const { BackupService, openControl } = await import("../control/control.ts");
+  const { takeSnapshot, watchSnapshotSpace } = await import("../control/snapshots.ts");
+  const { restoreSnapshot } = await import("../control/replacement.ts");
   const { openOwnData } = await import("./own-data.ts");
   const { textOf } = await import("@rookery/server/internal");
   const stateElsewhere = (ensemble?.members.length ?? 1) > 1;

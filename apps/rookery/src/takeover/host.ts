@@ -21,7 +21,7 @@ import type { Host, Member, Settings } from "@rookery/takeover";
 import { TakeoverError } from "@rookery/takeover";
 import { oldServer, openPeerProbe, REAL_FILES } from "@rookery/takeover/internal";
 import type { Logger } from "pino";
-import { BackupService, openControl } from "../backup/control.ts";
+import { BackupService, openControl } from "../control/control.ts";
 import { engineNameIn, openEngine } from "../engine.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
 import type { OperatorPorts } from "../serve/admin.ts";

@@ -10,8 +10,8 @@ import { memoryOfProcess } from "@rookery/storage/internal";
 import type { Base, Cutover, Settings } from "@rookery/takeover";
 import { TakeoverError } from "@rookery/takeover";
 import { importBase } from "@rookery/takeover/internal";
-import { SEGMENT_BYTES } from "../backup/new-directory.ts";
 import { openEngine } from "../engine.ts";
+import { SEGMENT_BYTES } from "../stored-data/new-directory.ts";
 
 /** The subcommand with which the process is started. */
 const IMPORTER = "read-for-parent";

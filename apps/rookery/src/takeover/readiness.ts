@@ -2,7 +2,7 @@
 
 import { toOptions } from "@rookery/config";
 import { isAllowList } from "@rookery/credentials/internal";
-import { type AdminPort, STATE_TABLES, startServer } from "@rookery/server";
+import { type AdminApi, STATE_TABLES, startServer } from "@rookery/server";
 import { budgetOf, DEFAULT_OPTIONS, DescriptorBudget, SILENT } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
 import { memoryOfProcess } from "@rookery/storage/internal";
@@ -74,7 +74,7 @@ export function memberLimitsOf({ values }: ReadSettings): MemberLimits {
   };
 }
 
-export function connectionFactsOf(admin: AdminPort, { values, ensemble }: ReadSettings): ConnectionFacts {
+export function connectionFactsOf(admin: AdminApi, { values, ensemble }: ReadSettings): ConnectionFacts {
   const { maxClientConnections, maxConnections } = { ...DEFAULT_OPTIONS, ...toOptions(values).server };
   const { connections, mode } = admin.server();
   const byAddress = new Map<string, number>();

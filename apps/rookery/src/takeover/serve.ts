@@ -25,8 +25,8 @@ export async function serveTakeover(
   await Promise.all([
     import("@rookery/admin"),
     import("@rookery/admin/internal"),
-    import("../backup/snapshots.ts"),
-    import("../backup/replacement.ts"),
+    import("../control/snapshots.ts"),
+    import("../control/replacement.ts"),
   ]);
   try {
     const host = await hostOf(request, configuration, logger, stopping);

@@ -1,12 +1,12 @@
 /** The form of a command of the admin port. */
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 import type { Access } from "../authentication.ts";
 import type { JsonObject } from "../json.ts";
 import type { AdminOptions } from "../options.ts";
 
 /** The request that a command answers. */
 export interface Asked {
-  readonly port: AdminPort;
+  readonly api: AdminApi;
   readonly options: AdminOptions;
   readonly query: URLSearchParams;
   /** The body of a POST, parsed as JSON; undefined when there is none. */

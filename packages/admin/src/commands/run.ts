@@ -37,10 +37,10 @@ export class Commands {
   }
 
   async run(call: Call): Promise<Answered> {
-    const { name, port } = call;
+    const { name, api } = call;
     const command = this.byName.get(name);
     if (command === undefined) return refused(name, `Unknown command: ${name}`, 200);
-    if (command.whileServing && !port.serving) return refused(name, NOT_SERVING, 200);
+    if (command.whileServing && !api.serving) return refused(name, NOT_SERVING, 200);
     const [primary] = command.names;
     const rejection = call.rejection(command);
     if (rejection !== undefined) return refused(primary, ...rejection);

@@ -2,7 +2,7 @@
  * ZooKeeper's commands, with its fields. Source: Apache ZooKeeper 3.9.5, asked over HTTP; `tools/interop/admin`
  * compares them.
  */
-import type { AdminPort, ConfigurationFacts, ConnectionFacts, LearnerFacts, Sizes } from "@rookery/server";
+import type { AdminApi, ConfigurationFacts, ConnectionFacts, LearnerFacts, Sizes } from "@rookery/server";
 import { valuesOf } from "@rookery/server/internal";
 import { Decimal, type Json, type JsonObject, jsonOf, List, Pairs } from "../json.ts";
 import { addressText, addressTexts, memberAt, multipleAddress } from "./addresses.ts";
@@ -11,16 +11,16 @@ import { type Answer, type Asked, type Command, queryCommand, Refusal, treeQuery
 export const ZOOKEEPER_COMMANDS: readonly Command[] = [
   { ...queryCommand(["connection_stat_reset", "crst"], resetConnections), changes: true },
   queryCommand(["configuration", "conf", "config"], configuration),
-  queryCommand(["connections", "cons"], ({ port }) => connections(port, connection)),
+  queryCommand(["connections", "cons"], ({ api }) => connections(api, connection)),
   queryCommand(["dirs"], dirs),
   treeQuery(["dump"], dump),
   { ...queryCommand(["environment", "env", "envi"], environment), whileServing: false },
-  { ...queryCommand(["get_trace_mask", "gtmk"], ({ port }) => ({ tracemask: port.traceMask })), whileServing: false },
+  { ...queryCommand(["get_trace_mask", "gtmk"], ({ api }) => ({ tracemask: api.traceMask })), whileServing: false },
   queryCommand(["hash"], hash),
   queryCommand(["initial_configuration", "icfg"], ({ options }) => ({
     initial_configuration: options.initialConfiguration,
   })),
-  queryCommand(["is_read_only", "isro"], ({ port }) => ({ read_only: port.server().readOnly })),
+  queryCommand(["is_read_only", "isro"], ({ api }) => ({ read_only: api.server().readOnly })),
   queryCommand(["last_snapshot", "lsnp"], lastSnapshot),
   queryCommand(["leader", "lead"], leader),
   // The metrics matter most while no client is served.
@@ -28,10 +28,10 @@ export const ZOOKEEPER_COMMANDS: readonly Command[] = [
   { ...queryCommand(["observer_connection_stat_reset", "orst"], () => ({})), changes: true },
   queryCommand(["observers", "obsr"], observers),
   queryCommand(["ruok"], () => ({})),
-  queryCommand(["server_stats", "srvr"], ({ port }) => serverStats(port)),
+  queryCommand(["server_stats", "srvr"], ({ api }) => serverStats(api)),
   { ...queryCommand(["set_trace_mask", "stmk"], setTraceMask), whileServing: false, changes: true },
   { ...queryCommand(["stat_reset", "srst"], resetStatistics), changes: true },
-  queryCommand(["stats", "stat"], ({ port }) => ({ ...serverStats(port), ...connections(port, briefConnection) })),
+  queryCommand(["stats", "stat"], ({ api }) => ({ ...serverStats(api), ...connections(api, briefConnection) })),
   { ...queryCommand(["system_properties", "sysp"], systemProperties), whileServing: false },
   queryCommand(["voting_view"], votingView),
   treeQuery(["watches", "wchc"], watches),
@@ -40,18 +40,18 @@ export const ZOOKEEPER_COMMANDS: readonly Command[] = [
   { ...queryCommand(["zabstate"], zabState), whileServing: false },
 ];
 
-function resetConnections({ port }: Asked): Answer {
-  port.resetConnections();
+function resetConnections({ api }: Asked): Answer {
+  api.resetConnections();
   return {};
 }
 
-function resetStatistics({ port }: Asked): Answer {
-  port.resetStatistics();
+function resetStatistics({ api }: Asked): Answer {
+  api.resetStatistics();
   return {};
 }
 
-function configuration({ port }: Asked): Answer {
-  const facts = port.configuration();
+function configuration({ api }: Asked): Answer {
+  const facts = api.configuration();
   return {
     client_port: facts.clientPort,
     data_dir: facts.dataFolder,
@@ -65,10 +65,10 @@ function configuration({ port }: Asked): Answer {
   };
 }
 
-function connections(port: AdminPort, toJson: (facts: ConnectionFacts) => JsonObject): JsonObject {
+function connections(api: AdminApi, toJson: (facts: ConnectionFacts) => JsonObject): JsonObject {
   return {
-    connections: new List(mapped(port.connections(), toJson, ({ secure }) => !secure)),
-    secure_connections: new List(mapped(port.connections(), toJson, ({ secure }) => secure)),
+    connections: new List(mapped(api.connections(), toJson, ({ secure }) => !secure)),
+    secure_connections: new List(mapped(api.connections(), toJson, ({ secure }) => secure)),
   };
 }
 
@@ -101,17 +101,17 @@ function connection(facts: ConnectionFacts): JsonObject {
   };
 }
 
-function dirs({ port }: Asked): Answer {
-  const { stateBytes, logBytes } = port.server();
+function dirs({ api }: Asked): Answer {
+  const { stateBytes, logBytes } = api.server();
   return { datadir_size: stateBytes, logdir_size: logBytes };
 }
 
-function dump({ port }: Asked): Answer {
+function dump({ api }: Asked): Answer {
   return {
-    expiry_time_to_session_ids: new Pairs(mapped(port.expiries(), ([atMs, ids]) => [`${atMs}`, ids] as const)),
+    expiry_time_to_session_ids: new Pairs(mapped(api.expiries(), ([atMs, ids]) => [`${atMs}`, ids] as const)),
     session_id_to_ephemeral_paths: new Pairs(
       mapped(
-        port.sessions(),
+        api.sessions(),
         ({ id, ephemerals }) => [`${id}`, new List(ephemerals)] as const,
         ({ ephemerals }) => ephemerals.size > 0,
       ),
@@ -119,12 +119,12 @@ function dump({ port }: Asked): Answer {
   };
 }
 
-function environment({ port }: Asked): Answer {
-  return Object.fromEntries(port.environment());
+function environment({ api }: Asked): Answer {
+  return Object.fromEntries(api.environment());
 }
 
-function hash({ port }: Asked): Answer {
-  const digests = mapped(port.digests(), ({ zxid, digest }) => ({ zxid, digest, digestVersion: DIGEST_VERSION }));
+function hash({ api }: Asked): Answer {
+  const digests = mapped(api.digests(), ({ zxid, digest }) => ({ zxid, digest, digestVersion: DIGEST_VERSION }));
   return { digests: new List(digests) };
 }
 
@@ -132,30 +132,30 @@ function hash({ port }: Asked): Answer {
 const DIGEST_VERSION = 2;
 
 /** A state commit is Rookery's equivalent of ZooKeeper's snapshot. The time is in seconds. */
-function lastSnapshot({ port }: Asked): Answer {
-  const { zxid, atMs } = port.lastSnapshot();
+function lastSnapshot({ api }: Asked): Answer {
+  const { zxid, atMs } = api.lastSnapshot();
   return { zxid: zxid.toString(16), timestamp: Math.floor(atMs / 1000) };
 }
 
-function leader({ port }: Asked): Answer {
-  const { ensemble } = port.configuration();
-  const { leader, mode } = port.server();
+function leader({ api }: Asked): Answer {
+  const { ensemble } = api.configuration();
+  const { leader, mode } = api.server();
   if (ensemble === undefined || leader === undefined) return new Refusal("server is not initialized");
   const member = memberAt(ensemble, leader);
   return { is_leader: mode === "leader", leader_id: member?.id ?? leader, leader_ip: member?.host ?? "" };
 }
 
-function monitor({ port }: Asked): Answer {
+function monitor({ api }: Asked): Answer {
   const answer: { [key: string]: Json } = {};
-  for (const metric of port.metrics()) {
+  for (const metric of api.metrics()) {
     for (const [key, value] of valuesOf(metric)) answer[key] = jsonOf(value);
   }
   return answer;
 }
 
-function observers({ port }: Asked): Answer {
-  const facts = [...port.learners()].filter(({ voter }) => !voter);
-  const configuration = port.configuration();
+function observers({ api }: Asked): Answer {
+  const facts = [...api.learners()].filter(({ voter }) => !voter);
+  const configuration = api.configuration();
   return {
     synced_observers: facts.filter(({ synced }) => synced).length,
     observers: facts.map((learner) => observer(learner, configuration)),
@@ -173,8 +173,8 @@ function observer({ sid, behind, lastZxid }: LearnerFacts, { ensemble }: Configu
   };
 }
 
-function serverStats(port: AdminPort): JsonObject {
-  const facts = port.server();
+function serverStats(api: AdminApi): JsonObject {
+  const facts = api.server();
   const response = sizes(facts.responseBytes);
   return {
     version: facts.version,
@@ -209,22 +209,22 @@ function sizes({ last, min, max }: Sizes): JsonObject {
   return { last_buffer_size: last, min_buffer_size: min, max_buffer_size: max };
 }
 
-function setTraceMask({ port, query }: Asked): Answer {
+function setTraceMask({ api, query }: Asked): Answer {
   const given = query.get("traceMask");
   if (given === null) return new Refusal("setTraceMask requires long traceMask argument");
   if (!/^[+-]?\d{1,19}$/.test(given) || BigInt.asIntN(64, BigInt(given)) !== BigInt(given))
     return new Refusal(`setTraceMask requires long traceMask argument, got ${given}`);
-  port.traceMask = BigInt(given);
-  return { tracemask: port.traceMask };
+  api.traceMask = BigInt(given);
+  return { tracemask: api.traceMask };
 }
 
 /** Uses Java's property names where they have a meaning here, because scripts look for those. */
-function systemProperties({ port }: Asked): Answer {
-  return Object.fromEntries(port.environment().filter(([key]) => /^(java|os|user)\./.test(key)));
+function systemProperties({ api }: Asked): Answer {
+  return Object.fromEntries(api.environment().filter(([key]) => /^(java|os|user)\./.test(key)));
 }
 
-function votingView({ port }: Asked): Answer {
-  const { ensemble } = port.configuration();
+function votingView({ api }: Asked): Answer {
+  const { ensemble } = api.configuration();
   const voters = (ensemble?.members ?? []).filter(({ role }) => role === "participant");
   const view = voters.map((member): readonly [string, Json] => [
     `${member.id ?? member.sid}`,
@@ -242,26 +242,26 @@ function clientAddress(host: string | undefined, port: number | undefined): stri
   return port === undefined ? "" : addressText(host ?? "0.0.0.0", port);
 }
 
-function watches({ port }: Asked): Answer {
+function watches({ api }: Asked): Answer {
   return {
-    session_id_to_watched_paths: new Pairs(mapped(port.watchers(), ([id, paths]) => [`${id}`, paths] as const)),
+    session_id_to_watched_paths: new Pairs(mapped(api.watchers(), ([id, paths]) => [`${id}`, paths] as const)),
   };
 }
 
-function watchesByPath({ port }: Asked): Answer {
+function watchesByPath({ api }: Asked): Answer {
   return {
-    path_to_session_ids: new Pairs(mapped(port.watchedPaths(), ([path, ids]) => [path, new List(ids)] as const)),
+    path_to_session_ids: new Pairs(mapped(api.watchedPaths(), ([path, ids]) => [path, new List(ids)] as const)),
   };
 }
 
-function watchSummary({ port }: Asked): Answer {
-  const { watchers, paths, total } = port.watchSummary();
+function watchSummary({ api }: Asked): Answer {
+  const { watchers, paths, total } = api.watchSummary();
   return { num_connections: watchers, num_paths: paths, num_total_watches: total };
 }
 
-function zabState({ port }: Asked): Answer {
-  const { ensemble, clientPort } = port.configuration();
-  const facts = port.server();
+function zabState({ api }: Asked): Answer {
+  const { ensemble, clientPort } = api.configuration();
+  const facts = api.server();
   const self = ensemble === undefined ? undefined : memberAt(ensemble, facts.sid);
   if (self === undefined) return { voting: false, zabstate: "" };
   return {

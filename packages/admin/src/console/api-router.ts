@@ -2,7 +2,7 @@
  * Adds routes to the console's API, each kind with its own access rule. It also finds out who a request's visitor is,
  * and keeps that visitor's login in a cookie.
  */
-import type { AdminPort, AdminScope, Admission } from "@rookery/server";
+import type { AdminApi, AdminScope, Admission } from "@rookery/server";
 import type { Context, Hono } from "hono";
 import { getCookie } from "hono/cookie";
 import type { Access, Authentication } from "../authentication.ts";
@@ -79,7 +79,7 @@ export class ApiRouter {
   operate(
     name: string,
     { scope, usesTree }: Access & { readonly scope: AdminScope },
-    answer: (port: AdminPort, body: unknown) => unknown,
+    answer: (api: AdminApi, body: unknown) => unknown,
   ): void {
     this.post(name, (context, body) => {
       const admin = this.serving();
@@ -90,10 +90,10 @@ export class ApiRouter {
   }
 
   /** The running member. @throws {@link Refused} while there is none. */
-  serving(): AdminPort {
+  serving(): AdminApi {
     const { attached } = this.parts;
-    const { port } = attached;
-    if (port !== undefined) return port;
+    const { api } = attached;
+    if (api !== undefined) return api;
     const { text = "This server is starting, or stops.", isWell } = attached.standby?.() ?? {};
     throw new Refused("not serving", text, { isWell });
   }
@@ -108,7 +108,7 @@ export class ApiRouter {
     const user = this.admit(context, admin);
     if (!admin.serving) throw notServing(admin);
     return {
-      port: admin.console,
+      api: admin.console,
       user,
       nowMs: this.parts.nowMs(),
       demandOperator: this.operatorCheckOf(context, admin),
@@ -122,7 +122,7 @@ export class ApiRouter {
   }
 
   /** The limit on logins bounds the passwords that are tried here. */
-  private admit(context: Context<AdminEnv>, admin: AdminPort): Admission {
+  private admit(context: Context<AdminEnv>, admin: AdminApi): Admission {
     const admission = admin.console.admit({
       address: callerAddress(context, this.parts.options),
       isRelayed: isRelayed(context, this.parts.options),
@@ -133,7 +133,7 @@ export class ApiRouter {
     return admission;
   }
 
-  private operatorCheckOf(context: Context<AdminEnv>, admin: AdminPort): DemandOperator {
+  private operatorCheckOf(context: Context<AdminEnv>, admin: AdminApi): DemandOperator {
     const { authentication, options } = this.parts;
     return operatorCheck(authentication, admin, this.visitorOf(context).credentials, callerAddress(context, options));
   }

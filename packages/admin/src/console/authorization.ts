@@ -1,5 +1,5 @@
 /** Decides which of the console's actions a visitor may take as an operator, by the rule of the admin commands. */
-import type { AdminPort, AdminScope } from "@rookery/server";
+import type { AdminApi, AdminScope } from "@rookery/server";
 import { type Authentication, UNVERIFIED, type Verdict } from "../authentication.ts";
 import { Refused } from "./refusal.ts";
 
@@ -9,23 +9,23 @@ export type DemandOperator = (scope: AdminScope) => void;
 /** @param credentials - `user:password`; undefined for an anonymous visitor. */
 export function operatorCheck(
   authentication: Authentication,
-  port: AdminPort,
+  api: AdminApi,
   credentials: string | undefined,
   address: string,
 ): DemandOperator {
   return (scope) => {
     if (credentials === undefined) throw new Refused("login", "This requires authentication.");
-    demandGranted(authentication.permitDigest(port, credentials, address, scope));
+    demandGranted(authentication.permitDigest(api, credentials, address, scope));
   };
 }
 
 export function demandPassword(
   authentication: Authentication,
-  port: AdminPort,
+  api: AdminApi,
   credentials: string,
   address: string,
 ): void {
-  demandGranted(authentication.verify(port, credentials, address));
+  demandGranted(authentication.verify(api, credentials, address));
 }
 
 function demandGranted(verdict: Verdict): void {

@@ -15,7 +15,7 @@ const KEEP_ALIVE_MS = 10_000;
 
 /** A stream that ends when its reader goes, when the login ends, or when the session with the server does. */
 export async function liveEvents(
-  { port, user }: TreeVisit,
+  { api, user }: TreeVisit,
   path: string,
   login: AbortSignal,
   nowMs: () => number,
@@ -36,7 +36,7 @@ export async function liveEvents(
     if ((controller?.desiredSize ?? 0) > -64) send(`data: ${JSON.stringify(batch)}\n\n`);
     batch = [];
   };
-  const unwatch = await port.watch(user, path, {
+  const unwatch = await api.watch(user, path, {
     changed(type, changed) {
       const last = batch.at(-1);
       if (batch.length < BATCH_MAX) batch.push({ at: nowMs(), type, path: changed });

@@ -43,7 +43,7 @@ export function addConsole(
 ): Console {
   const visitors = new Visitors(nowMs);
   const recorder = new Recorder(
-    () => attached.port,
+    () => attached.api,
     () => visitors.sweep(),
   );
   const api = new ApiRouter({ app, attached, options, authentication, visitors, nowMs });

@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 import { expect, it, onTestFinished } from "vitest";
 import { Ensemble } from "./ensemble.ts";
 import type { History } from "./event-history.ts";
 import { notServing } from "./refusal.ts";
 
 /** Server 1 of three that accept only TLS clients. Nobody can ask them for metrics. */
-function portOf(leader: number, missing: readonly number[]): AdminPort {
+function apiOf(leader: number, missing: readonly number[]): AdminApi {
   const members = [1, 2, 3].map((sid) => ({ sid, host: `h${sid}`, role: "participant" }));
   const total = { count: 0, sum: 0 };
   return {
@@ -18,12 +18,12 @@ function portOf(leader: number, missing: readonly number[]): AdminPort {
       moment: () => ({ leader, missing, serving: true, behind: 0, behindMs: 0, latency: total, flushes: total }),
       freeBytes: () => 1,
     },
-  } as unknown as AdminPort;
+  } as unknown as AdminApi;
 }
 
 it("the ensemble view shows roles and missing servers when they accept only TLS clients", async () => {
   const ensemble = new Ensemble({ lostSince: new Map([[3, 700]]) } as unknown as History, () => 1000);
-  const servers = await ensemble.poll(portOf(2, [3]));
+  const servers = await ensemble.poll(apiOf(2, [3]));
   expect(servers.map(({ port, role, silentSince }) => [port, role, silentSince])).toEqual([
     [undefined, "follower", undefined],
     [undefined, "leader", undefined],
@@ -33,19 +33,15 @@ it("the ensemble view shows roles and missing servers when they accept only TLS 
 
 it("the ensemble view does not assume its own client port for other servers on its host", async () => {
   const members = [1, 2, 3].map((sid) => ({ sid, host: "127.0.0.1", role: "participant" }));
-  const port = { ...portOf(0, [2, 3]), configuration: () => ({ clientPort: 1, ensemble: { members } }) };
+  const port = { ...apiOf(0, [2, 3]), configuration: () => ({ clientPort: 1, ensemble: { members } }) };
   const ensemble = new Ensemble({ lostSince: new Map() } as unknown as History, () => 1000);
-  expect((await ensemble.poll(port as unknown as AdminPort)).map(({ port }) => port)).toEqual([
-    1,
-    undefined,
-    undefined,
-  ]);
+  expect((await ensemble.poll(port as unknown as AdminApi)).map(({ port }) => port)).toEqual([1, undefined, undefined]);
 });
 
 const OWN_REASON = "Server 3 is the leader. This server serves no clients until it has caught up.";
 
 /** Server 1 does not serve, and neither does server 2, which gives this answer to `well`. */
-async function beside(well: string, leader: number): Promise<AdminPort> {
+async function beside(well: string, leader: number): Promise<AdminApi> {
   const other = createServer((socket) => {
     socket.once("data", (word) => {
       socket.end(`${word}` === "well" ? well : "This ZooKeeper instance is not currently serving requests\n");
@@ -58,14 +54,14 @@ async function beside(well: string, leader: number): Promise<AdminPort> {
     { sid: 1, host: "127.0.0.1", role: "participant" },
     { sid: 2, host: "127.0.0.1", role: "participant", clientPort },
   ];
-  const port = portOf(leader, []);
-  const moment = { ...port.console.moment(), serving: false };
+  const api = apiOf(leader, []);
+  const moment = { ...api.console.moment(), serving: false };
   return {
-    ...port,
+    ...api,
     configuration: () => ({ ensemble: { members }, clientPort: -1 }),
     health: () => [{ name: "leader", ok: false, why: OWN_REASON }],
-    console: { ...port.console, moment: () => moment },
-  } as unknown as AdminPort;
+    console: { ...api.console, moment: () => moment },
+  } as unknown as AdminApi;
 }
 
 it.each([

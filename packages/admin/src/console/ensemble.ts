@@ -3,7 +3,7 @@
  * client ports: with `srvr`, which every server answers, `mntr`, which may be refused, and `well` if they do not serve.
  * Servers are asked only while the console is open, and at most once a second.
  */
-import type { AdminPort, MemberSample } from "@rookery/server";
+import type { AdminApi, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./event-history.ts";
 import { ask, readMntr, readSrvr, readWell, type SrvrReport } from "./four-letter-words.ts";
@@ -47,7 +47,7 @@ export class Ensemble {
   /**
    * The last known states. If they are old, this waits for new answers, so that stale states are not shown as current.
    */
-  async poll(admin: AdminPort): Promise<readonly ServerState[]> {
+  async poll(admin: AdminApi): Promise<readonly ServerState[]> {
     const targets = targetsOf(admin);
     const nowMs = this.nowMs();
     if (this.asking === undefined && nowMs - this.askedMs >= POLL_INTERVAL_MS) {
@@ -68,7 +68,7 @@ export class Ensemble {
     });
   }
 
-  private async pollAll(admin: AdminPort, targets: readonly Target[]): Promise<void> {
+  private async pollAll(admin: AdminApi, targets: readonly Target[]): Promise<void> {
     const self = admin.server().sid;
     const moment = admin.console.moment();
     await Promise.all(
@@ -152,7 +152,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   "read-only": "read-only",
 };
 
-function targetsOf(admin: AdminPort): readonly Target[] {
+function targetsOf(admin: AdminApi): readonly Target[] {
   const { ensemble, clientPort } = admin.configuration();
   const host = admin.console.clientAddress?.host ?? "127.0.0.1";
   const self = admin.server().sid;
@@ -191,7 +191,7 @@ function connectedState({ sid, voter }: Target, { missing, leader }: MemberSampl
   return { ...NOTHING, role, problem: `${problem}, so its metrics are missing` };
 }
 
-function ownState(admin: AdminPort, before: LastAnswer, nowMs: number): LastAnswer {
+function ownState(admin: AdminApi, before: LastAnswer, nowMs: number): LastAnswer {
   const facts = admin.server();
   const moment = admin.console.moment();
   const totals = new Map([

@@ -1,7 +1,7 @@
 /** The holders and waiters of a lock, an election or a queue, described in words. */
 
 import { Permission } from "@rookery/client";
-import type { ConsolePort, Identities } from "@rookery/server";
+import type { ConsoleApi, Identities } from "@rookery/server";
 import { stepsInSlices } from "../time-slices.ts";
 import { type Contender, LINE_MAX, type Meaning } from "./api.ts";
 import { recipeOf, spanOf } from "./recipe-detection.ts";
@@ -12,7 +12,7 @@ const NAMES_MAX = 5000;
 const WHO_CHARS_MAX = 100;
 
 interface Tree {
-  readonly port: ConsolePort;
+  readonly api: ConsoleApi;
   readonly identities: Identities;
   readonly nowMs: number;
 }
@@ -29,12 +29,12 @@ export async function meaningOf(tree: Tree, path: string): Promise<Meaning | und
 
 /** @param place - If given, describes this child's position in the queue, and not the queue. */
 async function describeContenders(tree: Tree, path: string, place?: string): Promise<Meaning | undefined> {
-  const { port, identities, nowMs } = tree;
-  const facts = port.znode(path);
+  const { api, identities, nowMs } = tree;
+  const facts = api.znode(path);
   if (facts === undefined || facts.children === 0 || facts.children > NAMES_MAX) return undefined;
-  if (port.fetching !== undefined) await stepsInSlices(port.fetching(path, { from: "" }, NAMES_MAX, "names"));
-  if (!port.permits(path, Permission.READ, identities)) return undefined;
-  const recipe = recipeOf(port.names(path, { from: "" }, NAMES_MAX) ?? []);
+  if (api.fetching !== undefined) await stepsInSlices(api.fetching(path, { from: "" }, NAMES_MAX, "names"));
+  if (!api.permits(path, Permission.READ, identities)) return undefined;
+  const recipe = recipeOf(api.names(path, { from: "" }, NAMES_MAX) ?? []);
   if (recipe === undefined) return undefined;
   const { what, line, holders, holding, waits } = recipe;
   const waiting = line.length - holders;
@@ -60,12 +60,12 @@ async function describeContenders(tree: Tree, path: string, place?: string): Pro
 }
 
 /** Undefined if the contender's znode has been deleted meanwhile. */
-function contenderAt({ port, identities }: Tree, path: string, holds: boolean): Contender | undefined {
-  const facts = port.znode(path);
+function contenderAt({ api, identities }: Tree, path: string, holds: boolean): Contender | undefined {
+  const facts = api.znode(path);
   if (facts === undefined) return undefined;
   const session = facts.owner === 0n ? undefined : facts.owner.toString(16);
-  const may = facts.bytes > 0 && facts.bytes <= 4 * WHO_CHARS_MAX && port.permits(path, Permission.READ, identities);
-  const data = may ? (port.content(path)?.data.toString("utf8") ?? "") : "";
+  const may = facts.bytes > 0 && facts.bytes <= 4 * WHO_CHARS_MAX && api.permits(path, Permission.READ, identities);
+  const data = may ? (api.content(path)?.data.toString("utf8") ?? "") : "";
   const said = /^[^\p{C}]+$/u.test(data) ? data.slice(0, WHO_CHARS_MAX) : "";
   const who = said !== "" ? said : session === undefined ? (path.split("/").at(-1) as string) : `session ${session}`;
   return { path, who, session, since: facts.createdMs, holds };

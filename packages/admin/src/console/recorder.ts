@@ -1,5 +1,5 @@
 /** Samples the member once a second, so that a page can show what happened before it was opened. */
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 import { anonymousBytes } from "@rookery/server/internal";
 import { DiskTrend } from "./disk-trend.ts";
 import { History } from "./event-history.ts";
@@ -16,9 +16,9 @@ export class Recorder {
   private readonly timer: NodeJS.Timeout;
 
   /** @param onSample - Called after each sample. */
-  constructor(port: () => AdminPort | undefined, onSample: () => void) {
+  constructor(api: () => AdminApi | undefined, onSample: () => void) {
     this.timer = setInterval(() => {
-      this.record(port());
+      this.record(api());
       onSample();
     }, SAMPLE_MS);
     this.timer.unref();
@@ -29,12 +29,12 @@ export class Recorder {
     this.delay.stop();
   }
 
-  private record(port: AdminPort | undefined): void {
+  private record(api: AdminApi | undefined): void {
     const turnMs = this.delay.take();
-    if (port === undefined) return;
-    const moment = port.console.moment();
-    const { sid, logBytes } = port.server();
-    const freeBytes = port.console.freeBytes();
+    if (api === undefined) return;
+    const moment = api.console.moment();
+    const { sid, logBytes } = api.server();
+    const freeBytes = api.console.freeBytes();
     this.history.record(sid, moment);
     if (freeBytes !== undefined) this.disk.record(moment.atMs, freeBytes, logBytes);
     this.samples.record(moment, { memoryBytes: anonymousBytes(), turnMs });

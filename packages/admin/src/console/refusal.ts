@@ -1,5 +1,5 @@
 /** The console's refusals and their messages. Every error of a handler is turned into a response here. */
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 import type { Refusal } from "./api.ts";
 
 const STATUS = {
@@ -30,11 +30,11 @@ export class Refused extends Error {
 }
 
 /** The server's own reason for serving no clients, or only reads. */
-export function whyNotServing(admin: AdminPort): string | undefined {
+export function whyNotServing(admin: AdminApi): string | undefined {
   return admin.health().find(({ why }) => why !== undefined)?.why;
 }
 
-export function notServing(admin: AdminPort): Refused {
+export function notServing(admin: AdminApi): Refused {
   return new Refused(
     "not serving",
     `This server cannot do that at the moment: ${whyNotServing(admin) ?? "try again."}`,

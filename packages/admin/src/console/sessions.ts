@@ -2,7 +2,7 @@
  * The sessions of the ensemble. Some facts are known only to the server that a client is connected to, so they are
  * missing for clients of other servers.
  */
-import type { AdminPort, ConnectionFacts, SessionFacts } from "@rookery/server";
+import type { AdminApi, ConnectionFacts, SessionFacts } from "@rookery/server";
 import { addressText } from "../commands/addresses.ts";
 import { inSlices } from "../time-slices.ts";
 import { EPHEMERALS_MAX, SESSIONS_MAX, type SessionAnswer, type SessionRow, type SessionsAnswer } from "./api.ts";
@@ -12,8 +12,8 @@ import { fieldsOf, textIn } from "./request-fields.ts";
 type Connections = ReadonlyMap<bigint, ConnectionFacts>;
 
 /** @param find - A part of an address or an id; empty for all sessions. */
-export async function sessions(port: AdminPort, find: string, nowMs: number): Promise<SessionsAnswer> {
-  const connections = await connectionsOf(port);
+export async function sessions(api: AdminApi, find: string, nowMs: number): Promise<SessionsAnswer> {
+  const connections = await connectionsOf(api);
   const sought = find.trim().toLowerCase().replace(/^0x/, "");
   const here: SessionRow[] = [];
   const elsewhere: SessionRow[] = [];
@@ -21,7 +21,7 @@ export async function sessions(port: AdminPort, find: string, nowMs: number): Pr
   const holders = new Set<number | undefined>();
   let total = 0;
   let found = 0;
-  await inSlices(port.sessions(), (facts) => {
+  await inSlices(api.sessions(), (facts) => {
     total++;
     if (facts.client === undefined) holders.add(facts.server);
     const address = facts.client === undefined ? "" : addressText(facts.client.address, facts.client.port);
@@ -31,8 +31,8 @@ export async function sessions(port: AdminPort, find: string, nowMs: number): Pr
     if (list.length < SESSIONS_MAX) list.push(rowOf(facts, connections, nowMs));
   });
   here.sort((a, b) => b.ephemerals - a.ephemerals || b.watches - a.watches);
-  const { ensemble } = port.configuration();
-  const self = port.server().sid;
+  const { ensemble } = api.configuration();
+  const self = api.server().sid;
   // The local sessions of other servers are not known here at all.
   const isUnknown = holders.has(undefined) || ensemble?.localSessions === true;
   const unsearched = (ensemble?.members ?? [])
@@ -41,10 +41,10 @@ export async function sessions(port: AdminPort, find: string, nowMs: number): Pr
   return { now: nowMs, total, found, unsearched, sessions: [...here, ...elsewhere].slice(0, SESSIONS_MAX) };
 }
 
-export async function session(port: AdminPort, id: string, nowMs: number): Promise<SessionAnswer> {
+export async function session(api: AdminApi, id: string, nowMs: number): Promise<SessionAnswer> {
   const wanted = idOf(id);
   let found: SessionFacts | undefined;
-  await inSlices(port.sessions(), (facts) => {
+  await inSlices(api.sessions(), (facts) => {
     if (facts.id === wanted) found = facts;
     return found === undefined;
   });
@@ -55,24 +55,24 @@ export async function session(port: AdminPort, id: string, nowMs: number): Promi
   }
   return {
     now: nowMs,
-    session: rowOf(found, await connectionsOf(port), nowMs),
+    session: rowOf(found, await connectionsOf(api), nowMs),
     ephemerals: ephemerals.sort(),
-    watches: port.console.watchesOf(wanted, EPHEMERALS_MAX),
+    watches: api.console.watchesOf(wanted, EPHEMERALS_MAX),
   };
 }
 
-export function endSession(port: AdminPort, body: unknown): void {
+export function endSession(api: AdminApi, body: unknown): void {
   const id = idOf(textIn(fieldsOf(body), "id", 16));
-  const ended = port.endSession(id);
+  const ended = api.endSession(id);
   if (ended === "unknown") throw new Refused("missing", "This session is over.");
   if (ended === "elsewhere")
     throw new Refused("denied", "Another server holds this session: end it there, or at the leader.");
-  if (ended === "not serving") throw notServing(port);
+  if (ended === "not serving") throw notServing(api);
 }
 
-async function connectionsOf(port: AdminPort): Promise<Connections> {
+async function connectionsOf(api: AdminApi): Promise<Connections> {
   const connections = new Map<bigint, ConnectionFacts>();
-  await inSlices(port.connections(), (connection) => {
+  await inSlices(api.connections(), (connection) => {
     if (connection.session !== undefined) connections.set(connection.session.id, connection);
   });
   return connections;

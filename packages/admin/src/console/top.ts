@@ -2,7 +2,7 @@
  * Where the load comes from: the busiest sessions, the most watched paths, the largest znodes and the heaviest parts of
  * the tree.
  */
-import type { AdminPort } from "@rookery/server";
+import type { AdminApi } from "@rookery/server";
 import { addressText } from "../commands/addresses.ts";
 import { inSlices, stepsInSlices } from "../time-slices.ts";
 import type { TopAnswer } from "./api.ts";
@@ -33,32 +33,32 @@ export class Top {
     this.nowMs = nowMs;
   }
 
-  async answer(port: AdminPort): Promise<TopAnswer> {
+  async answer(api: AdminApi): Promise<TopAnswer> {
     const now = this.nowMs();
     if (now - this.sessionsMs > 1000) {
       this.sessionsMs = now;
-      await this.countSessions(port, now);
+      await this.countSessions(api, now);
     }
     if (now - this.watchedMs > WATCHED_CACHE_MS) {
       this.watchedMs = now;
-      await this.countWatches(port);
+      await this.countWatches(api);
     }
     if (!this.isMeasuringSubtrees && now - (this.heaviestAt ?? Number.NEGATIVE_INFINITY) > SUBTREES_CACHE_MS)
-      this.measureSubtrees(port);
+      this.measureSubtrees(api);
     const { sessions, watched, heaviest, largest, heaviestAt } = this;
-    const paths = port.hotPaths().slice(0, ROWS_MAX);
-    const slow = port
+    const paths = api.hotPaths().slice(0, ROWS_MAX);
+    const slow = api
       .slowRequests()
       .slice(0, ROWS_MAX)
       .map(({ atMs: at, session, ...request }) => ({ at, ...request, session: session.toString(16) }));
     return { now, paths, slow, sessions, watched, heaviest, largest, heaviestAt };
   }
 
-  private async countSessions(port: AdminPort, now: number): Promise<void> {
+  private async countSessions(api: AdminApi, now: number): Promise<void> {
     const { before } = this;
     const counts = new Map<bigint, number>();
     const rates: { id: string; address: string; perSecond: number }[] = [];
-    await inSlices(port.connections(), ({ session, address, port: from, received, openedMs }) => {
+    await inSlices(api.connections(), ({ session, address, port: from, received, openedMs }) => {
       if (session === undefined) return;
       counts.set(session.id, received);
       const known = before?.counts.get(session.id);
@@ -74,9 +74,9 @@ export class Top {
     this.sessions = rates;
   }
 
-  private async countWatches(port: AdminPort): Promise<void> {
+  private async countWatches(api: AdminApi): Promise<void> {
     const paths: { path: string; count: number }[] = [];
-    await inSlices(port.watchedPaths(), ([path, sessions]) => {
+    await inSlices(api.watchedPaths(), ([path, sessions]) => {
       let count = 0;
       for (const _ of sessions) count++;
       paths.push({ path, count });
@@ -86,14 +86,14 @@ export class Top {
     this.watched = paths;
   }
 
-  private measureSubtrees(port: AdminPort): void {
+  private measureSubtrees(api: AdminApi): void {
     this.isMeasuringSubtrees = true;
-    Promise.resolve(port.console.commit?.())
-      .then(() => stepsInSlices(port.console.heaviest(ROWS_MAX)))
+    Promise.resolve(api.console.commit?.())
+      .then(() => stepsInSlices(api.console.heaviest(ROWS_MAX)))
       .then((found) => {
         this.heaviest = found.map(({ path, znodes, bytes }) => ({ path, znodes, bytes }));
         this.heaviestAt = this.nowMs();
-        return stepsInSlices(port.console.largest(ROWS_MAX));
+        return stepsInSlices(api.console.largest(ROWS_MAX));
       })
       .then((found) => {
         this.largest = found.map(({ path, bytes }) => ({ path, bytes }));

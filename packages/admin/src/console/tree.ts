@@ -3,7 +3,7 @@
  * are. The visitor's identities must have the permissions that a client would need.
  */
 import { Permission } from "@rookery/client";
-import type { ConsoleChange, ConsolePort, ConsoleUser, Identities, ZnodeContent, ZnodeFacts } from "@rookery/server";
+import type { ConsoleApi, ConsoleChange, ConsoleUser, Identities, ZnodeContent, ZnodeFacts } from "@rookery/server";
 import { stepsInSlices } from "../time-slices.ts";
 import { aclWarning } from "./acl-warning.ts";
 import {
@@ -33,7 +33,7 @@ const TTL_MS_MAX = 0xff_ffff_ffff;
 
 /** A visitor whom the client ports would admit. */
 export interface TreeVisit {
-  readonly port: ConsolePort;
+  readonly api: ConsoleApi;
   readonly user: ConsoleUser;
   readonly nowMs: number;
   readonly demandOperator: DemandOperator;
@@ -45,17 +45,17 @@ export async function children(
   start: { readonly after: string } | { readonly from: string },
   limit: number,
 ): Promise<ChildrenAnswer> {
-  const { port } = visit;
+  const { api } = visit;
   allow(visit, path, "READ");
   const asked = Math.min(PAGE_MAX, Math.max(1, limit));
-  if (port.fetching !== undefined) await stepsInSlices(port.fetching(path, start, asked, "children"));
+  if (api.fetching !== undefined) await stepsInSlices(api.fetching(path, start, asked, "children"));
   // The ACL may have changed meanwhile.
   allow(visit, path, "READ");
-  const facts = found(port.znode(path));
-  const page = port.children(path, start, asked) ?? [];
+  const facts = found(api.znode(path));
+  const page = api.children(path, start, asked) ?? [];
   const last = page.at(-1)?.name;
   // The page may have been cut because of its size. Ask whether any name comes after the last one.
-  const isMore = last !== undefined && (port.names(path, { after: last }, 1)?.length ?? 0) > 0;
+  const isMore = last !== undefined && (api.names(path, { after: last }, 1)?.length ?? 0) > 0;
   return {
     path,
     parent: rowOf(facts),
@@ -65,14 +65,14 @@ export async function children(
 }
 
 export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer> {
-  const { port, user, nowMs } = visit;
-  const meaning = stateOf(visit, path) && (await meaningOf({ port, identities: user.identities, nowMs }, path));
-  const { kind, ttlMs, owner } = found(port.znode(path));
+  const { api, user, nowMs } = visit;
+  const meaning = stateOf(visit, path) && (await meaningOf({ api, identities: user.identities, nowMs }, path));
+  const { kind, ttlMs, owner } = found(api.znode(path));
   const state = stateOf(visit, path);
   if (state === undefined) throw denied(path);
   const watchers: Watcher[] = [];
   let watchersMore = false;
-  for (const { session, address, kind, path: at } of port.watchers(path)) {
+  for (const { session, address, kind, path: at } of api.watchers(path)) {
     watchersMore = watchers.length === WATCHERS_MAX;
     if (watchersMore) break;
     watchers.push({ session: session.toString(16), address, kind, path: at });
@@ -86,16 +86,16 @@ export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer
     meaning,
     watchers,
     watchersMore,
-    ownerAddress: owner === 0n ? undefined : port.addressOf(owner),
+    ownerAddress: owner === 0n ? undefined : api.addressOf(owner),
   };
 }
 
 /** Undefined if there is no such znode, or if the visitor may neither read nor administer it. */
-function stateOf({ port, user }: TreeVisit, path: string): ZnodeState | undefined {
-  const mayRead = port.permits(path, Permission.READ, user.identities);
-  const mayAdminister = port.permits(path, Permission.ADMIN, user.identities);
+function stateOf({ api, user }: TreeVisit, path: string): ZnodeState | undefined {
+  const mayRead = api.permits(path, Permission.READ, user.identities);
+  const mayAdminister = api.permits(path, Permission.ADMIN, user.identities);
   if (!mayRead && !mayAdminister) return undefined;
-  const { stat, data, acl } = found(port.content(path));
+  const { stat, data, acl } = found(api.content(path));
   return {
     stat: statOf(stat),
     data: mayRead ? bytesOf(data) : undefined,
@@ -130,15 +130,15 @@ export function remove(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> 
 }
 
 export function setAcl(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
-  const { port, user } = visit;
+  const { api, user } = visit;
   const fields = fieldsOf(body);
   const path = pathIn(fields);
   const acl = aclIn(fields);
   allow(visit, path, "ADMIN");
   // The root's ACL defines who is an operator, so an unverified visitor must not become one by changing it.
-  if (path === "/" && port.permits(path, Permission.ADMIN, UNKNOWN_VISITOR)) visit.demandOperator("data");
+  if (path === "/" && api.permits(path, Permission.ADMIN, UNKNOWN_VISITOR)) visit.demandOperator("data");
   const seen = seenIn(fields, "aversion");
-  const warning = fields.isConfirmed === true ? undefined : aclWarning(port, user.identities, path, acl);
+  const warning = fields.isConfirmed === true ? undefined : aclWarning(api, user.identities, path, acl);
   if (warning !== undefined) throw new Refused("unconfirmed", warning);
   return change(visit, { type: "setAcl", path, seen, acl });
 }
@@ -146,7 +146,7 @@ export function setAcl(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> 
 /** If the znode is not the one that the visitor saw, the refusal holds its present state. */
 async function change(visit: TreeVisit, asked: ConsoleChange): Promise<ChangedAnswer> {
   try {
-    return { path: await visit.port.change(visit.user, asked) };
+    return { path: await visit.api.change(visit.user, asked) };
   } catch (error) {
     if (codeOf(error) !== "BADVERSION") throw error;
     throw new Refused("conflict", "Somebody has changed this znode meanwhile.", {
@@ -156,9 +156,9 @@ async function change(visit: TreeVisit, asked: ConsoleChange): Promise<ChangedAn
 }
 
 /** @throws {@link Refused} unless the znode exists, and the visitor has the permission there. */
-export function allow({ port, user }: TreeVisit, path: string, what: keyof typeof Permission): void {
-  found(port.znode(path));
-  if (!port.permits(path, Permission[what], user.identities)) throw denied(path);
+export function allow({ api, user }: TreeVisit, path: string, what: keyof typeof Permission): void {
+  found(api.znode(path));
+  if (!api.permits(path, Permission[what], user.identities)) throw denied(path);
 }
 
 function denied(path: string): Refused {

@@ -11,11 +11,11 @@ import { processSamples, type Sample } from "./process.ts";
 import { CONTENT_TYPE, metricsText } from "./text.ts";
 
 /** Answers also while no client is served, when the metrics matter most. */
-export function answerMetrics({ port, standby }: Attached, options: MetricsOptions): Response {
-  let metrics: Iterable<Metric> = port?.metrics() ?? withoutMember(standby?.().figures);
+export function answerMetrics({ api, standby }: Attached, options: MetricsOptions): Response {
+  let metrics: Iterable<Metric> = api?.metrics() ?? withoutMember(standby?.().figures);
   metrics = withHttps(metrics, "certificate_expiry_timestamp_seconds", options.certificateExpiryMs?.());
   metrics = withHttps(metrics, "certificate_renewal_timestamp_seconds", options.certificateRenewalMs?.());
-  return new Response(textOf(metricsText(metrics, samplesOf(port, options))), {
+  return new Response(textOf(metricsText(metrics, samplesOf(api, options))), {
     headers: { "Content-Type": CONTENT_TYPE },
   });
 }
@@ -31,7 +31,7 @@ function* withHttps(metrics: Iterable<Metric>, name: string, ms = Number.POSITIV
 }
 
 /** The metrics that `/metrics` has and `mntr` lacks. */
-function samplesOf(port: Attached["port"], options: MetricsOptions): Sample[] {
+function samplesOf(api: Attached["api"], options: MetricsOptions): Sample[] {
   const { exportProcess, jmxNames = "off", lastBackupSeconds, lastBackupGapSeconds } = options;
   const samples = exportProcess ? [...processSamples()] : [];
   if (lastBackupSeconds !== undefined) {
@@ -44,9 +44,9 @@ function samplesOf(port: Attached["port"], options: MetricsOptions): Sample[] {
       "When the newest gap in point-in-time recovery ended, as this server's last backup found it, in seconds since 1970. 0 if there is none.";
     samples.push({ name: "last_backup_gap_timestamp_seconds", type: "gauge", help, value: lastBackupGapSeconds() });
   }
-  if (jmxNames === "off" || port === undefined) return samples;
-  const values = valuesOf(port.metrics());
-  return [...samples, ...beanSamples(port, values, jmxNames), ...(exportProcess ? jvmSamples(values) : [])];
+  if (jmxNames === "off" || api === undefined) return samples;
+  const values = valuesOf(api.metrics());
+  return [...samples, ...beanSamples(api, values, jmxNames), ...(exportProcess ? jvmSamples(values) : [])];
 }
 
 function withoutMember(figures: Standby["figures"] | undefined) {

@@ -2,7 +2,7 @@
  * The numeric attributes of ZooKeeper's MBeans, under the names and labels that the Prometheus JMX exporter gives them
  * with its usual rules for ZooKeeper. Strimzi's and Confluent's dashboards read these.
  */
-import type { AdminPort, Metric } from "@rookery/server";
+import type { AdminApi, Metric } from "@rookery/server";
 import type { Sample } from "./process.ts";
 
 /** The gauges and counters without a key, by their names. A summary stands for its largest value. */
@@ -40,9 +40,9 @@ export function valuesOf(metrics: Iterable<Metric>): MetricValues {
   return values;
 }
 
-export function beanSamples(port: AdminPort, values: MetricValues, spelling: "lowercase" | "original"): Sample[] {
-  const { mode, sid, leader, stateBytes, logBytes } = port.server();
-  const { ensemble, serverId, tickTimeMs, maxClientConnections, ...timeouts } = port.configuration();
+export function beanSamples(api: AdminApi, values: MetricValues, spelling: "lowercase" | "original"): Sample[] {
+  const { mode, sid, leader, stateBytes, logBytes } = api.server();
+  const { ensemble, serverId, tickTimeMs, maxClientConnections, ...timeouts } = api.configuration();
   const families = new Map<string, Sample[]>();
   const add = (attributes: Readonly<Record<string, number | undefined>>, labels?: string, prefix = "") => {
     for (const [attribute, value] of Object.entries(attributes)) {
@@ -85,7 +85,7 @@ export function beanSamples(port: AdminPort, values: MetricValues, spelling: "lo
   const PartOfEnsemble = Number(ensemble.members.some((member) => member.sid === sid));
   add({ ...settings, InitLimit: ensemble.initLimit, SyncLimit: ensemble.syncLimit, PartOfEnsemble }, replica);
   // A server in leader election has no bean of its own.
-  if (port.serving && Object.hasOwn(MEMBER_TYPES, mode)) {
+  if (api.serving && Object.hasOwn(MEMBER_TYPES, mode)) {
     const labels = `memberType="${MEMBER_TYPES[mode]}",${replica}`;
     add({ ...server, ElectionTimeTaken: values.get("election_time") }, labels);
     add(from(TREE), labels, "InMemoryDataTree_");

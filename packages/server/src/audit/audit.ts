@@ -7,8 +7,8 @@ import { userInfo } from "node:os";
 import { JuteReader } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
 import { shownUser } from "@rookery/tree/internal";
-import type { LongWork } from "../member/base/long-work.ts";
 import type { Client, Proposal } from "../member/clients/client.ts";
+import type { LongWork } from "../member/scheduling/long-work.ts";
 import type { AuditEvent, AuditLog } from "./event.ts";
 import { type AuditedRequest, decodeAudited } from "./requests.ts";
 

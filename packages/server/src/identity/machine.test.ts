@@ -6,7 +6,7 @@ import { membersIn } from "../ensemble/ensemble-text.ts";
 import { sidOf } from "../ensemble/members.ts";
 import type { PeerIdentity } from "../ensemble/peer-network-interface.ts";
 import { type Diagnosis, textOf } from "../ensemble/remedy.ts";
-import { type Intent, lineageIn, rowOfLineage } from "../member/state/restore-record.ts";
+import { type Intent, lineageIn, rowOfLineage } from "../member/startup/restore-record.ts";
 import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
 import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./operator-messages.ts";

@@ -1,6 +1,7 @@
 /**
  * Cluster identity as a pure state machine: which ensemble this server may join, whether it may bootstrap one, and when
- * it stops for another (DESIGN.md of the consensus, §13.5). `member/state/cluster-identity.ts` performs the effects.
+ * it stops for another (DESIGN.md of the consensus, §13.5). `member/membership/cluster-identity.ts` performs the
+ * effects.
  */
 import { WILDCARDS } from "../ensemble/addresses.ts";
 import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peer-network-interface.ts";

@@ -6,16 +6,16 @@
  * a stale connection is never reclaimed.
  */
 import { OpCode } from "@rookery/protocol/client";
-import type { MemberContext } from "./base/context.ts";
 import type { Client, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
+import type { MemberContext } from "./context.ts";
+import { STALLED_MS } from "./disk-space/low-disk-admission.ts";
+import type { Replication } from "./replication/replication.ts";
 import { type Decision, isAccepted, logIndexOf } from "./roles/decision.ts";
 import { Isolation } from "./roles/isolation.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import { type Effect, type Event, step } from "./sessions/failover-rules.ts";
-import { STALLED_MS } from "./state/low-disk-admission.ts";
-import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
 /** A connection is held for at most this share of its session timeout, and for at most so many election timeouts. */

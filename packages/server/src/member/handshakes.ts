@@ -11,17 +11,17 @@
 import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { DEFAULT_OPTIONS } from "../options.ts";
-import type { MemberContext } from "./base/context.ts";
 import { type Client, type ClientState, proposalOf, type ServerSession, type Sessions } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
 import type { Connections } from "./clients/connections.ts";
 import { reportRefusal } from "./clients/limit-errors.ts";
+import type { MemberContext } from "./context.ts";
+import type { Replication } from "./replication/replication.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
 import type { LeaderRole } from "./roles/leader-role.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import { isPasswordOf, PASSWORD_BYTES } from "./sessions/passwords.ts";
-import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
 type Revalidate = Extract<PeerMessage, { type: "revalidate" }>;

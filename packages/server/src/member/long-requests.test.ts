@@ -1,7 +1,4 @@
-/**
- * Requests that are too long for one turn, and more clients than one turn can serve. `bench/turns.ts` measures the time
- * of such turns.
- */
+/** Requests that are too long for one turn, and more clients than one turn can serve. */
 import { OpCode } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";

@@ -1,14 +1,14 @@
 /** Hands each request that the pump has admitted to the part that handles its kind. */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import { kindOf, kinOf } from "@rookery/protocol/internal";
-import type { MemberContext } from "./base/context.ts";
 import type { Authentication } from "./clients/authentication.ts";
-import { Keeper } from "./clients/clickhouse-detection.ts";
 import type { Client, ServerSession } from "./clients/client.ts";
 import type { ClientLimits } from "./clients/client-limits.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Request } from "./clients/inbox.ts";
+import { Keeper } from "./clients/keeper.ts";
 import type { Replies } from "./clients/replies.ts";
+import type { MemberContext } from "./context.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";

@@ -5,12 +5,14 @@
  */
 import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
-import type { MemberContext } from "./base/context.ts";
 import type { Client, Proposal, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight-writes.ts";
+import type { MemberContext } from "./context.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
+import type { Membership } from "./membership/membership.ts";
+import type { Replication } from "./replication/replication.ts";
 import type { AutoJoin } from "./roles/auto-join.ts";
 import { type Decision, errorCodeOf, isAccepted } from "./roles/decision.ts";
 import { EarlyMessages } from "./roles/early-messages.ts";
@@ -22,10 +24,8 @@ import type { Role } from "./roles/role.ts";
 import type { SessionReports } from "./roles/session-reports.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import { RECLAIM } from "./sessions/failover-rules.ts";
-import type { Formats } from "./state/formats.ts";
-import type { Membership } from "./state/membership.ts";
-import type { Replication } from "./state/replication.ts";
-import type { Snapshots } from "./state/snapshots.ts";
+import type { Snapshots } from "./snapshots/snapshots.ts";
+import type { Formats } from "./startup/formats.ts";
 import type { Writes } from "./writes.ts";
 
 export interface RoleChangeParts {

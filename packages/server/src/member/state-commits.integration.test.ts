@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";
-import type { Bounds } from "./base/bounds.ts";
+import type { Bounds } from "./scheduling/bounds.ts";
 
 /** A server whose state holds these znodes. */
 async function serverWith(paths: readonly string[], bounds: Partial<Bounds> = {}) {

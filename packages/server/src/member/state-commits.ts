@@ -6,12 +6,12 @@
 import { StorageError } from "@rookery/storage";
 import type { Transaction, TreeCommit } from "@rookery/tree";
 import type { Timer } from "../runtime-interfaces.ts";
-import type { MemberContext } from "./base/context.ts";
-import { BUDGET } from "./base/time-slicing.ts";
 import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./commit-pacing.ts";
+import type { MemberContext } from "./context.ts";
+import type { LogRetention } from "./disk-space/log-retention.ts";
+import type { Replication } from "./replication/replication.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import type { LogRetention } from "./state/log-retention.ts";
-import type { Replication } from "./state/replication.ts";
+import { BUDGET } from "./scheduling/time-slicing.ts";
 
 /** The pause before an unanswered read index request is repeated, in milliseconds. */
 const RETRY_MS = 1000;

@@ -2,7 +2,7 @@
 import type { Socket } from "node:net";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "../logger.ts";
-import { configHash, configurationOf } from "../member/state/boot.ts";
+import { configHash, configurationOf } from "../member/startup/boot.ts";
 import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
 import type { Runtime } from "../runtime-interfaces.ts";
 import type { InitialMember } from "./ensemble-proof.ts";

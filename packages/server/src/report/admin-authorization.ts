@@ -10,7 +10,7 @@ import { ipMatches } from "@rookery/protocol/internal";
 import type { AclList, Identity } from "@rookery/tree";
 import { authenticate, isOpenToAll, permits } from "@rookery/tree/internal";
 import { isLocalCaller } from "../ensemble/addresses.ts";
-import type { MemberContext } from "../member/base/context.ts";
+import type { MemberContext } from "../member/context.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 
 /**

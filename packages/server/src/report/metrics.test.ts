@@ -23,9 +23,9 @@ const MOVED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   "packages/admin/src/insecure-connections.test.ts": ["insecure_admin_count"],
   "packages/admin/test/overload.integration.test.ts": ["large_requests_rejected"],
   "packages/server/src/member/admission/gates/throttle.test.ts": ["stale_requests", "stale_requests_dropped"],
-  "packages/server/src/member/base/prefetching.test.ts": ["state_cold_percent"],
+  "packages/server/src/member/scheduling/prefetching.test.ts": ["state_cold_percent"],
   "packages/server/src/member/ensemble.test.ts": ["digest_mismatches_count"],
-  "packages/server/src/member/state/boot.test.ts": ["disks_replaced"],
+  "packages/server/src/member/startup/boot.test.ts": ["disks_replaced"],
   "packages/server/src/secure/client-tls.test.ts": [
     "tls_handshake_exceeded",
     "outstanding_tls_handshake",

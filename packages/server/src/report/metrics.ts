@@ -5,8 +5,8 @@
 
 import { OPERATION_CODES } from "@rookery/protocol/internal";
 import type { Sizes } from "@rookery/storage";
-import { MEASURES } from "../member/base/measures.ts";
-import { Latency, type Stats, Summary } from "../member/base/stats.ts";
+import { MEASURES } from "../member/metrics/measures.ts";
+import { Latency, type Stats, Summary } from "../member/metrics/stats.ts";
 import { memoryGauges } from "./memory.ts";
 import type { Report } from "./report.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";

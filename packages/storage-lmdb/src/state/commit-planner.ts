@@ -10,7 +10,7 @@ import type { RunSet } from "../runs/run-set.ts";
 import { LMDB_OVERHEAD_BYTES, type Need, needOf } from "../space/commit-space.ts";
 import { ALL_CHECKSUMS } from "./checksums.ts";
 import { bufferOf, CHECKSUMS_KEY } from "./environment.ts";
-import { needInSmallParts, PART_PAGES, PART_ROWS, SMALL_PARTS, TRANSACTION_ROWS_MAX } from "./parts.ts";
+import { needInSmallParts, PART_PAGES, PART_ROWS, SMALL_PARTS, TRANSACTION_ROWS_MAX } from "./large-commits.ts";
 import { END, type Tables } from "./tables.ts";
 
 /** With large pages, LMDB's bookkeeping takes more than `LMDB_OVERHEAD_BYTES`. */

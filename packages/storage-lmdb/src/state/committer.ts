@@ -2,8 +2,8 @@
  * Everything that writes to a state: commits and the sweep. One lock orders them.
  *
  * A commit has two halves, and either may be empty (`runs/placement.ts`). Its scattered changes go to a sorted run. The
- * others are made in place: in one transaction, or in parts if they are too many for it (`parts.ts`). The run counts
- * from the transaction that stores the applied position, so a commit of any size is atomic.
+ * others are made in place: in one transaction, or in parts if they are too many for it (`large-commits.ts`). The run
+ * counts from the transaction that stores the applied position, so a commit of any size is atomic.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogPosition, StateChange } from "@rookery/storage";
@@ -27,7 +27,7 @@ import {
   type StoredChange,
 } from "./environment.ts";
 import { Exclusive } from "./exclusive.ts";
-import { makeNoted, noteChanges, PART_ROWS } from "./parts.ts";
+import { makeNoted, noteChanges, PART_ROWS } from "./large-commits.ts";
 import { Slices } from "./slices.ts";
 import { NO_ROWS } from "./tables.ts";
 

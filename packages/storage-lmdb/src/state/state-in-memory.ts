@@ -6,7 +6,7 @@ import { MANIFEST_KEY } from "../runs/run-set.ts";
 import { withoutChecksum } from "./checksums.ts";
 import type { Plan } from "./committer.ts";
 import { APPLIED_KEY, decodePosition, hasDataFile, readEnvironment } from "./environment.ts";
-import { notedParts } from "./parts.ts";
+import { notedParts } from "./large-commits.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
 import { NO_ROWS } from "./tables.ts";
 

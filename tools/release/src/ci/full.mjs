@@ -62,19 +62,23 @@ const SASL = [
   code("credentials", "kerberos/", "logins/", "der"),
   code("client", "auth/"),
 ];
-const BACKUP = [code("backup"), code("rookery", "backup/")];
+const BACKUP = [
+  code("backup"),
+  code("rookery", "backup/", "aws/", "control/", "inspect/", "stored-data/", "zookeeper-data/", "commands/stored-data"),
+];
 const TAKEOVER = [code("takeover"), code("zookeeper-files"), code("rookery", "takeover/")];
 const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engine", "serve/")];
 /** What decides the contents of the packed packages and the release files. @type {Rule} */
 const isManifest = (path) =>
   /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path) ||
-  path === "tools/git-install/keep-const.mjs";
+  path === "keep-const.mjs";
 const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];
 const IMAGE = sources("apps/container/", "apps/rookery/launcher/", "packaging/image/", "Dockerfile", ".dockerignore");
 const CHART = sources("packaging/helm/", "packaging/kubernetes/");
 const SIMULATOR = sources("tools/simulator/src/", "tools/stage/");
 const MUTATIONS = sources("tools/simulator/mutations.txt", "tools/simulator/src/mutat");
 const TORTURE = sources("tools/torture/");
+const CHURN = sources("tools/torture/src/churn/");
 const AGEING = sources("tools/torture/src/age/", "tools/torture/preloads/");
 const BEHAVIOUR_SUITE = [sources("tools/behaviour/"), files("tools/behaviour/DIFFERENCES.md")];
 const FLEET = [sources("apps/bench/src/fleet/"), CONNECTIONS, SESSIONS];
@@ -154,7 +158,7 @@ const timed = [
   // The gate runs this suite without I/O threads.
   step("alone", "behaviour/rookery", 20, [...BEHAVIOUR_SUITE, ...SEMANTICS, SESSIONS, CONNECTIONS], ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
   // It bounds the rollback's pause, and needs its rate of writes.
-  step("alone", "size", 60, [sources("tools/torture/src/size/"), ...BACKUP, ...TAKEOVER, ENGINE, code("server", "member/state"), pages("capacity")], "pnpm --filter @rookery/torture size"),
+  step("alone", "size", 60, [sources("tools/torture/src/size/"), ...BACKUP, ...TAKEOVER, ENGINE, code("server", "member/state-commits", "member/snapshots/", "member/startup/", "member/disk-space/", "member/replication/", "member/membership/"), pages("capacity")], "pnpm --filter @rookery/torture size"),
   // It bounds the time in which seven servers start and elect.
   kubernetes("cases", "cases.sh", [code("server", "identity/")], "alone"),
 ];
@@ -259,7 +263,7 @@ const busy = [
 
 // biome-ignore format: a line for each step
 const waiting = [
-  step("waiting", "storage/churn", 30, [STATE, files("packages/storage-lmdb/bench/churn")], ({ seed, scale }) => `pnpm --filter @rookery/storage-lmdb churn --minutes ${20 * scale} --seed ${seed}`),
+  step("waiting", "storage/churn", 30, [STATE, CHURN], ({ seed, scale }) => `pnpm --filter @rookery/torture churn --minutes ${20 * scale} --seed ${seed}`),
   step("waiting", "soak/leases", 20, [code("recipes"), code("client", "session/"), SESSIONS, tests("lease-ensembles"), files("packages/recipes/test/lease-holders")], "pnpm test:soak packages/recipes/test/lease-ensembles"),
   // The gate runs kazoo against one server.
   interop("kazoo", WIRE, { load: "waiting", command: "SERVERS=3 tools/interop/kazoo/run.sh" }),

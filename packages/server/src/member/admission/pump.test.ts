@@ -1,7 +1,7 @@
 import { CREATOR_ALL_ACL, OpCode } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
 import { ask, type HandTransport, request, rig } from "../../../test/harness.ts";
-import { Turn } from "../base/time-slicing.ts";
+import { Turn } from "../scheduling/time-slicing.ts";
 
 const range = (length: number) => Array.from({ length }, (_, n) => n);
 const xids = (client: HandTransport) => client.take().map((waitList) => Number.parseInt(waitList, 10));

@@ -10,15 +10,15 @@
  */
 import { ErrorCode, OpCode, Xid } from "@rookery/protocol/client";
 import { kindOf, kinOf } from "@rookery/protocol/internal";
-import { ClockReadCounter } from "../base/clock-reads.ts";
-import type { MemberContext } from "../base/context.ts";
 import type { Authentication } from "../clients/authentication.ts";
 import type { Client } from "../clients/client.ts";
 import type { ClientLimits } from "../clients/client-limits.ts";
 import type { Connections } from "../clients/connections.ts";
 import { Request } from "../clients/inbox.ts";
 import type { Replies } from "../clients/replies.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
+import { ClockReadCounter } from "../scheduling/clock-reads.ts";
 import type { Gate, Verdict } from "./gate.ts";
 
 /** The least time for a woken client. Its reply's system call takes a fifth of that. */

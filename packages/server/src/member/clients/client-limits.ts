@@ -7,7 +7,7 @@ import { ErrorCode, JuteReader, OpCode } from "@rookery/protocol/client";
 import { KeeperOpCode } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
 import type { LimitsDocument } from "../../limits-document.ts";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 import type { Client, Metered } from "./client.ts";
 import type { Allowance, Resource } from "./client-group-usage.ts";
 import type { Connections } from "./connections.ts";

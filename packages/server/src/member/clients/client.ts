@@ -6,7 +6,7 @@ import type { AclList, AuthConfig, Identity, ReadBound, Transaction, TreeSession
 import type { KeeperReader } from "@rookery/tree/internal";
 import { permits } from "@rookery/tree/internal";
 import type { Transport } from "../../runtime-interfaces.ts";
-import type { Stats } from "../base/stats.ts";
+import type { Stats } from "../metrics/stats.ts";
 import type { Continuity } from "../sessions/failover-rules.ts";
 import type { Session } from "../sessions/session.ts";
 import type { SessionTable } from "../sessions/table.ts";

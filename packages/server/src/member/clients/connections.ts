@@ -5,8 +5,8 @@
  */
 import { Fifo } from "@rookery/protocol/internal";
 import type { Transport } from "../../runtime-interfaces.ts";
-import type { MemberContext } from "../base/context.ts";
-import { BUDGET } from "../base/time-slicing.ts";
+import type { MemberContext } from "../context.ts";
+import { BUDGET } from "../scheduling/time-slicing.ts";
 import { Client, type HeldRequest, type ServerSession, type Sessions } from "./client.ts";
 import { Inbox } from "./inbox.ts";
 import { logFieldsOf, reportRefusal } from "./limit-errors.ts";

@@ -17,7 +17,7 @@ export class Dialect {
   speaksReadOnly = false;
   /** The client accepts a server without a quorum. */
   acceptsReadOnly = false;
-  /** Whose protocol the client speaks (`clickhouse-detection.ts`). */
+  /** Whose protocol the client speaks (`keeper.ts`). */
   protocol: "unknown" | "zookeeper" | "keeper" = "unknown";
   /** The client began as ClickHouse does, whether or not it was offered Keeper's protocol. */
   isClickHouse = false;

@@ -8,7 +8,7 @@
 
 import { OpCode } from "@rookery/protocol/client";
 import { Fifo, intAt, kindOf } from "@rookery/protocol/internal";
-import type { Bounds } from "../base/bounds.ts";
+import type { Bounds } from "../scheduling/bounds.ts";
 import type { WaitList } from "./wakeups.ts";
 
 /** What a queued request takes besides its bytes. */

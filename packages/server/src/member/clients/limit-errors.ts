@@ -13,7 +13,7 @@ import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import { KeeperOpCode } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
 import { shownUser } from "@rookery/tree/internal";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 import type { Client, ServerSession } from "./client.ts";
 
 /** How many of a client's identities a log line shows, and how many characters of each. */

@@ -7,7 +7,7 @@ import type { Transaction } from "@rookery/tree";
 import { STAT } from "@rookery/tree/internal";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits, SERVER_LIMITS } from "../../limits-document.ts";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 import type { ClientLimits } from "./client-limits.ts";
 
 export class LiveLimits {

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
 import { ask, rig } from "../../../test/harness.ts";
 import { SILENT } from "../../logger.ts";
-import type { Bounds } from "../base/bounds.ts";
+import type { Bounds } from "../scheduling/bounds.ts";
 
 const TIMEOUT_MS = 4000;
 const reads = (count: number) => Array.from({ length: count }, (_, n) => requests.exists(n + 2, "/"));

@@ -10,7 +10,7 @@
  *   the backlog, to find out whether anything new follows it.
  * - Where that is not enough, the connection is closed. A live client reconnects, and keeps its session.
  */
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 import type { Client, ServerSession, Sessions } from "./client.ts";
 import { logFieldsOf, reportRefusal } from "./limit-errors.ts";
 

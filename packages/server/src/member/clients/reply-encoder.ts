@@ -14,7 +14,7 @@ import {
   type Transaction,
 } from "@rookery/tree";
 import { answerKeeperRead, keeperResults, writeMultiHeader, writeStat } from "@rookery/tree/internal";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 import type { Client, HeldRequest, Proposal } from "./client.ts";
 import { isSetWatches, type LimitRejections, reportRefusal } from "./limit-errors.ts";
 

@@ -6,8 +6,8 @@
 import { OpCode } from "@rookery/protocol/client";
 import { isKeeperRead } from "@rookery/protocol/internal";
 import type { Tree } from "@rookery/tree";
-import { pathIn } from "../base/load-statistics.ts";
-import { wantedByRequest } from "../base/prefetching.ts";
+import { pathIn } from "../metrics/load-statistics.ts";
+import { wantedByRequest } from "../scheduling/prefetching.ts";
 import type { Client } from "./client.ts";
 
 /** A header and a Stat. */

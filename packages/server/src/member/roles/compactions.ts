@@ -7,8 +7,8 @@
  * does one whose leader does not support leases.
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
-import type { MemberContext } from "../base/context.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import { CompactionLease } from "./compaction-lease.ts";
 import type { Role } from "./role.ts";
 

@@ -2,8 +2,8 @@
 import { OpCode } from "@rookery/protocol/client";
 import { KIND } from "@rookery/tree";
 import type { Timer } from "../../runtime-interfaces.ts";
-import type { MemberContext } from "../base/context.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { LeaderTasks } from "./work.ts";
 

@@ -3,9 +3,9 @@
  * to a member that does not lead are dropped.
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import { RECLAIM } from "../sessions/failover-rules.ts";
-import type { Replication } from "../state/replication.ts";
 
 interface EarlyMessage {
   readonly from: number;

@@ -5,8 +5,8 @@
 import { Membership } from "@rookery/consensus/internal";
 import { type Tolerance, toleranceOf, type VoterState, type Weakness } from "../../ensemble/tolerance.ts";
 import { attemptText, oneLine } from "../../ensemble/unreachable.ts";
-import type { MemberContext } from "../base/context.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import type { Role } from "./role.ts";
 
 /** The failure tolerance of an ensemble, as one of its servers sees it. */

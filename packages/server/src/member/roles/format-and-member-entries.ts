@@ -2,7 +2,7 @@
 import { FORMAT } from "@rookery/protocol/internal/peer";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { configText } from "../../ensemble/ensemble-text.ts";
-import type { Formats } from "../state/formats.ts";
+import type { Formats } from "../startup/formats.ts";
 import type { Proposer, ProposerParts } from "./proposer.ts";
 import type { LeaderTasks } from "./work.ts";
 

@@ -6,12 +6,12 @@
 import { Fifo } from "@rookery/protocol/internal";
 import type { ForwardedRequest, PeerMessage } from "@rookery/protocol/peer";
 import type { Identity } from "@rookery/tree";
-import type { MemberContext } from "../base/context.ts";
-import { encodeIdentities } from "../base/identity-codec.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession } from "../clients/client.ts";
+import { encodeIdentities } from "../clients/identity-codec.ts";
 import type { InFlight } from "../clients/in-flight-writes.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import { RECLAIM } from "../sessions/failover-rules.ts";
-import type { Replication } from "../state/replication.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
 
 const NO_IDENTITIES: readonly Identity[] = [];

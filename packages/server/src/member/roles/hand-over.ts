@@ -3,7 +3,7 @@
  * over, so the others need not wait for an election timeout.
  */
 import type { Runtime } from "../../runtime-interfaces.ts";
-import type { Replication } from "../state/replication.ts";
+import type { Replication } from "../replication/replication.ts";
 
 export class HandOver {
   private readonly waiting = new Set<() => void>();

@@ -2,9 +2,10 @@
  * Checks a member's health, and acts on it. An unhealthy member gives up leadership. If its data is stale, it
  * disconnects its clients.
  */
-import type { MemberContext } from "../base/context.ts";
+
 import type { Connections } from "../clients/connections.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import type { Role } from "./role.ts";
 
 /** @param committingMs - How long the state commit under way has taken, in milliseconds; 0 if there is none. */

@@ -2,8 +2,8 @@
  * Decides whether this member can expect a leader soon. Followers do not talk to each other, so a member that hears no
  * voter asks them all. It then has the answer when it gives up its leader, and its clients need not wait.
  */
-import type { MemberContext } from "../base/context.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 
 /** After how much silence a voter is asked, as a share of the election timeout. */
 const PROBE_AFTER_SHARE = 1 / 2;

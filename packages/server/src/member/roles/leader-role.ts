@@ -7,17 +7,17 @@
  */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { Identity } from "@rookery/tree";
-import { ClockReadCounter } from "../base/clock-reads.ts";
-import type { MemberContext } from "../base/context.ts";
-import { IdentityReader } from "../base/identity-codec.ts";
-import { Scheduler } from "../base/scheduler.ts";
-import { BUDGET } from "../base/time-slicing.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "../clients/client.ts";
+import { IdentityReader } from "../clients/identity-codec.ts";
 import type { InFlight } from "../clients/in-flight-writes.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
+import { ClockReadCounter } from "../scheduling/clock-reads.ts";
+import { Scheduler } from "../scheduling/scheduler.ts";
+import { BUDGET } from "../scheduling/time-slicing.ts";
 import { RECLAIM } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { hashOfSession } from "../sessions/session.ts";
-import type { Replication } from "../state/replication.ts";
 import { ContainerCleanup } from "./container-cleanup.ts";
 import { type Decision, isAccepted, logIndexOf, rejected } from "./decision.ts";
 import { type AnnouncementParts, Announcements } from "./format-and-member-entries.ts";

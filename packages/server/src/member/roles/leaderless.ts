@@ -14,11 +14,11 @@ import {
 } from "../../ensemble/catch-up-diagnosis.ts";
 import { whyNoLeader } from "../../ensemble/no-leader.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
-import type { MemberContext } from "../base/context.ts";
-import type { ClusterIdentity } from "../state/cluster-identity.ts";
-import type { Formats } from "../state/formats.ts";
-import type { Replication } from "../state/replication.ts";
-import type { Snapshots } from "../state/snapshots.ts";
+import type { MemberContext } from "../context.ts";
+import type { ClusterIdentity } from "../membership/cluster-identity.ts";
+import type { Replication } from "../replication/replication.ts";
+import type { Snapshots } from "../snapshots/snapshots.ts";
+import type { Formats } from "../startup/formats.ts";
 import type { Role } from "./role.ts";
 
 /** How long there is no leader before a warning is logged, and how long until the next warning, in milliseconds. */

@@ -7,12 +7,12 @@
  * this leader. So a message for an earlier leader is never proposed.
  */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
-import type { MemberContext } from "../base/context.ts";
 import type { ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import { MOVE, mayReclaim, needsMoveEntry } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
-import type { Replication } from "../state/replication.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
 import type { Proposer } from "./proposer.ts";
 import type { LeaderTasks } from "./work.ts";

@@ -10,11 +10,11 @@ import type { Preparer, Requester } from "@rookery/tree";
 import { STAT } from "@rookery/tree/internal";
 import { changed } from "../../ensemble/change.ts";
 import { CONFIG_PATH, dataOf } from "../../ensemble/config-entry-payload.ts";
-import type { MemberContext } from "../base/context.ts";
 import type { Proposal } from "../clients/client.ts";
-import { configurationOf } from "../state/boot.ts";
-import type { Membership } from "../state/membership.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Membership } from "../membership/membership.ts";
+import type { Replication } from "../replication/replication.ts";
+import { configurationOf } from "../startup/boot.ts";
 
 /** The error code and the reason for each refusal of the consensus. */
 const REFUSALS: Readonly<Record<Exclude<MayReconfigure, "yes">, readonly [number, string]>> = {

@@ -2,9 +2,9 @@
  * This member's current role: leader, follower, or neither. Other parts must not cache its fields, since
  * `role-changes.ts` replaces them.
  */
-import type { MemberContext } from "../base/context.ts";
-import { Health } from "../state/health.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import { Health } from "../replication/health.ts";
+import type { Replication } from "../replication/replication.ts";
 import type { Forwarder } from "./forwarder.ts";
 import type { LeaderRole } from "./leader-role.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { Requester } from "@rookery/tree";
 import { SEQUENCE_END, sessionIdOf } from "@rookery/tree/internal";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 
 /** Half of the numbers. At 1,000 creates per second, the rest lasts twelve days. */
 const WARNING_FROM = 2 ** 30;

@@ -9,14 +9,14 @@
 import { Membership } from "@rookery/consensus/internal";
 import { OpCode } from "@rookery/protocol/client";
 import type { Timer } from "../../runtime-interfaces.ts";
-import type { MemberContext } from "../base/context.ts";
 import { proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
+import type { MemberContext } from "../context.ts";
+import type { Touch } from "../replication/leases.ts";
+import { onAnyClock } from "../replication/peer-lease.ts";
+import type { Replication } from "../replication/replication.ts";
 import type { SessionClock } from "../sessions/expiry-queue.ts";
 import { earliestExpiryMs, TRUSTED_SHARE } from "../sessions/expiry-rule.ts";
 import type { Owners } from "../sessions/owners.ts";
-import type { Touch } from "../state/leases.ts";
-import { onAnyClock } from "../state/peer-lease.ts";
-import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { LeaderTasks } from "./work.ts";
 

@@ -6,11 +6,11 @@
  * first names them all, and each further one names those that were heard since.
  */
 import type { RoleState } from "@rookery/consensus";
-import type { MemberContext } from "../base/context.ts";
 import type { ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
-import type { Touch } from "../state/leases.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Touch } from "../replication/leases.ts";
+import type { Replication } from "../replication/replication.ts";
 
 /** How many sessions go into one message. */
 const SESSIONS_MAX = 16_384;

@@ -3,12 +3,12 @@
  * **Invariant**: a callback is called at most once, and never after a role change.
  */
 import { kindOf } from "@rookery/protocol/internal";
-import type { MemberContext } from "../base/context.ts";
 import type { Client, HeldRequest, Proposal } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight-writes.ts";
 import type { Replies } from "../clients/replies.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
 import type { Role } from "./role.ts";
 
 export class Syncs {

@@ -4,9 +4,9 @@
  */
 import { quorumSystemOf } from "@rookery/consensus/internal";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
-import type { MemberContext } from "../base/context.ts";
-import { recordedConfiguration } from "../state/disk-ensemble.ts";
-import type { Replication } from "../state/replication.ts";
+import type { MemberContext } from "../context.ts";
+import type { Replication } from "../replication/replication.ts";
+import { recordedConfiguration } from "../startup/disk-ensemble.ts";
 import type { Role } from "./role.ts";
 
 /** The delay before the first warning, and the interval between warnings, in milliseconds. */

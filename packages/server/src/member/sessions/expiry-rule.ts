@@ -2,7 +2,7 @@
  * When a global session may end. `../roles/session-expiry.ts` collects the facts, and acts on the answer.
  *
  * **Invariant** (I14): a session does not end while its client trusts it, which is for two thirds of the timeout after
- * the last answer. Every answer comes from a server with a lease (`../state/leases.ts`), in one of three ways:
+ * the last answer. Every answer comes from a server with a lease (`../replication/leases.ts`), in one of three ways:
  *
  * 1. From this leader, which has heard the request itself. The session lives for a timeout after that.
  * 2. From a server to which this leader has given the session. Either its reports show that the client was silent there
@@ -14,7 +14,7 @@
  *
  * Only durations are compared, so clocks may show any time. Their rates may differ by 1 %.
  */
-import { onAnyClock, type Reporter } from "../state/peer-lease.ts";
+import { onAnyClock, type Reporter } from "../replication/peer-lease.ts";
 
 /** Clients trust a session for this share of its timeout after their last answer. */
 export const TRUSTED_SHARE = 2 / 3;

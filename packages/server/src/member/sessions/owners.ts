@@ -1,5 +1,5 @@
 /** Which server may write for each session, as one leader has decided it. `failover-rules.ts` has the decisions. */
-import type { Reporter } from "../state/peer-lease.ts";
+import type { Reporter } from "../replication/peer-lease.ts";
 import { releaseMsOf } from "./expiry-rule.ts";
 import type { Owned } from "./failover-rules.ts";
 

@@ -3,8 +3,8 @@ import { sessionPassword } from "@rookery/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import { SessionTransport } from "../../../test/harness.ts";
-import { adminPortOf } from "../../report/admin-port.ts";
-import { consolePortOf } from "../../report/console-port.ts";
+import { consoleApiOf } from "../../report/console-api.ts";
+import { adminApiOf } from "../../report/member-admin-api.ts";
 import { Report } from "../../report/report.ts";
 import { answerWord } from "../../report/words.ts";
 
@@ -154,12 +154,12 @@ describe("beside a server that knows only ZooKeeper's passwords", () => {
         sessionLow: Number(BigInt.asUintN(32, sessionId)),
       });
       const report = new Report(member, cluster.runtime);
-      const admin = adminPortOf(report);
+      const admin = adminApiOf(report);
       const [alias = 0n, shown] = [...admin.sessions()].map(({ id }) => id);
       expect([alias === sessionId, shown]).toEqual([false, safe.sessionId]);
       const asker = member.connections.accept(new SessionTransport("127.0.0.1", 1));
       const facts: unknown[] = [admin.connections(), admin.watchers(), admin.watchedPaths(), admin.slowRequests()];
-      const page = consolePortOf(report);
+      const page = consoleApiOf(report);
       facts.push(page.znode(`/lock-${sid}`), page.content(`/lock-${sid}`), page.watchers("/"));
       if (role === "leader") facts.push(admin.expiries());
       const words = ["cons", "dump", "wchc", "wchp"].map((word) => answerWord(word, Buffer.alloc(0), asker, report));

@@ -12,7 +12,7 @@
 import { createHmac, hash, timingSafeEqual } from "node:crypto";
 import { sessionPassword } from "@rookery/protocol/internal";
 import { PEER_PROTO } from "@rookery/protocol/internal/peer";
-import type { MemberContext } from "../base/context.ts";
+import type { MemberContext } from "../context.ts";
 import type { Session } from "./session.ts";
 
 /** The length of a password, which the C client requires, and of its hash. */

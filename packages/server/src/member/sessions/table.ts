@@ -6,8 +6,8 @@
  * session in the leader's.
  */
 import { firstSessionId } from "@rookery/protocol/internal";
-import type { MemberContext } from "../base/context.ts";
-import type { Reporter } from "../state/peer-lease.ts";
+import type { MemberContext } from "../context.ts";
+import type { Reporter } from "../replication/peer-lease.ts";
 import { SessionClock } from "./expiry-queue.ts";
 import { Owners } from "./owners.ts";
 import type { Passwords } from "./passwords.ts";

@@ -1,7 +1,8 @@
 /** Holds a request back while its own connection is not ready for it. */
-import type { Bounds } from "../../base/bounds.ts";
+
 import type { Client } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";
+import type { Bounds } from "../../scheduling/bounds.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class ConnectionGate implements Gate {

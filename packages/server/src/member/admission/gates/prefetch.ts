@@ -1,13 +1,13 @@
 /** While the store is cold, holds a request back until its znodes are in the page cache. */
 import { kindOf } from "@rookery/protocol/internal";
 import type { Wanted } from "@rookery/tree";
-import type { MemberContext } from "../../base/context.ts";
-import { batchOf, prefetches, wantedByRequest } from "../../base/prefetching.ts";
 import type { Authentication } from "../../clients/authentication.ts";
 import type { Client } from "../../clients/client.ts";
 import type { Request } from "../../clients/inbox.ts";
 import type { Wakeups } from "../../clients/wakeups.ts";
+import type { MemberContext } from "../../context.ts";
 import type { Role } from "../../roles/role.ts";
+import { batchOf, prefetches, wantedByRequest } from "../../scheduling/prefetching.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class PrefetchGate implements Gate {

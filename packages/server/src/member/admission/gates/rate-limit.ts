@@ -4,12 +4,12 @@
  */
 
 import type { Timer } from "../../../runtime-interfaces.ts";
-import type { MemberContext } from "../../base/context.ts";
 import type { Client } from "../../clients/client.ts";
 import { type ClientLimits, isUnmetered } from "../../clients/client-limits.ts";
 import type { Request } from "../../clients/inbox.ts";
 import { reportRefusal } from "../../clients/limit-errors.ts";
 import { WaitList, type Wakeups } from "../../clients/wakeups.ts";
+import type { MemberContext } from "../../context.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 /** How often waiting requests are checked, in milliseconds. */

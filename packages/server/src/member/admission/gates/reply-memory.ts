@@ -4,13 +4,13 @@
  * client reads. This gate reserves their memory, and so it comes last.
  */
 import { kindOf, kinOf } from "@rookery/protocol/internal";
-import type { MemberContext } from "../../base/context.ts";
 import type { Client, HeldRequest } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";
 import type { Request } from "../../clients/inbox.ts";
 import { LARGE_REPLY_BYTES } from "../../clients/outbox.ts";
 import { replyBytesOf } from "../../clients/reply-size.ts";
 import type { WaitList } from "../../clients/wakeups.ts";
+import type { MemberContext } from "../../context.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class ReplyMemoryGate implements Gate {

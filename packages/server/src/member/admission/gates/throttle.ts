@@ -5,7 +5,6 @@
  */
 import { OpCode } from "@rookery/protocol/client";
 import { DEFAULT_OPTIONS, type ServerOptions, type SettledOptions } from "../../../options.ts";
-import type { MemberContext } from "../../base/context.ts";
 import type { Client, Proposal } from "../../clients/client.ts";
 import { isUnmetered } from "../../clients/client-limits.ts";
 import type { Connections } from "../../clients/connections.ts";
@@ -13,6 +12,7 @@ import type { InFlight } from "../../clients/in-flight-writes.ts";
 import type { Request } from "../../clients/inbox.ts";
 import { isSetWatches, reportRefusal } from "../../clients/limit-errors.ts";
 import { WaitList } from "../../clients/wakeups.ts";
+import type { MemberContext } from "../../context.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class RequestThrottle implements Gate {

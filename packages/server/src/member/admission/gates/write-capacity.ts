@@ -3,11 +3,11 @@
  * reply to one of those requests wakes the client. A client with nothing in flight always passes.
  */
 import type { Configuration } from "@rookery/consensus";
-import type { MemberContext } from "../../base/context.ts";
 import type { Client } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";
 import type { InFlight } from "../../clients/in-flight-writes.ts";
-import type { Replication } from "../../state/replication.ts";
+import type { MemberContext } from "../../context.ts";
+import type { Replication } from "../../replication/replication.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 /**

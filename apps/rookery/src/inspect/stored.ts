@@ -1,0 +1,120 @@
+/** Finds out what a path holds: data of Rookery's or of ZooKeeper's, in a directory or in one file of it. */
+import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import type { Contents } from "@rookery/backup";
+import {
+  contentsOfBackup,
+  contentsOfState,
+  contentsOfZooKeeper,
+  type DescribedTransaction,
+  describeEntry,
+  describeZooKeeper,
+  readBlocks,
+  readLog,
+  readSnapshot,
+  readZooKeeper,
+} from "@rookery/backup/internal";
+import { DEFAULT_ENGINE } from "@rookery/config/internal";
+import type { LogEntry } from "@rookery/storage";
+import { readStoredLog } from "@rookery/storage-lmdb/internal";
+import { isBucket, type Keys, partAt } from "../backup/location.ts";
+import { engineNameIn } from "../engine.ts";
+import { Refusal } from "../stored-data/refusal.ts";
+import { readStopped } from "../stored-data/source.ts";
+
+type Kind = "data" | "backup" | "zookeeper" | "zookeeper snapshot" | "zookeeper log";
+
+function kindOf(path: string): Kind {
+  if (isBucket(path)) return "backup";
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) throw new Refusal(`${path} does not exist.`);
+  if (!found.isDirectory()) {
+    const begins = magicOf(path);
+    // A compressed file is known by its name alone.
+    if (begins === "ZKSN" || /^snapshot\.[0-9a-f]+\.(gz|snappy)$/.test(basename(path))) return "zookeeper snapshot";
+    return begins === "ZKLG" ? "zookeeper log" : "backup";
+  }
+  if (engineNameIn(path) !== undefined) return "data";
+  if (existsSync(join(path, "version-2")) || basename(path) === "version-2") return "zookeeper";
+  throw new Refusal(`${path} is neither a Rookery nor a ZooKeeper data directory.`);
+}
+
+/** The first four bytes, by which ZooKeeper's files are known. */
+function magicOf(path: string): string {
+  const file = openSync(path, "r");
+  try {
+    const bytes = Buffer.alloc(4);
+    return bytes.toString("latin1", 0, readSync(file, bytes));
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Gives the state at `path` to `use`, and closes it. */
+export async function withContents<T>(
+  path: string,
+  use: (contents: Contents) => Promise<T>,
+  keys: Keys = {},
+): Promise<T> {
+  switch (kindOf(path)) {
+    case "data": {
+      const engine = await readStopped(path);
+      const snapshot = engine.state.snapshot();
+      try {
+        return await use(contentsOfState(snapshot));
+      } finally {
+        snapshot.close();
+        await engine.close();
+      }
+    }
+    case "backup":
+      return use(await contentsOfBackup(partAt(path, keys)));
+    case "zookeeper":
+      return use(contentsOfZooKeeper((await readZooKeeper({ dataDir: path })).tree));
+    case "zookeeper snapshot":
+      return use(contentsOfZooKeeper(await readSnapshot(createReadStream(path), path)));
+    case "zookeeper log":
+      throw new Refusal(`${path} is a log: rookery log ${path}`);
+  }
+}
+
+/** The transactions at `path`, oldest first. */
+export async function* transactionsAt(path: string, keys: Keys = {}): AsyncGenerator<DescribedTransaction, void> {
+  switch (kindOf(path)) {
+    case "data":
+      for await (const entry of entriesIn(path)) yield describeEntry(entry);
+      return;
+    case "backup":
+      for await (const block of readBlocks(partAt(path, keys).open(), path)) {
+        if (block.type === "rows")
+          throw new Refusal(`${path} is a full backup, which holds a state: rookery state ${path}`);
+        if (block.type === "entries") yield* block.entries.map(describeEntry);
+      }
+      return;
+    case "zookeeper log":
+      for await (const transaction of readLog(createReadStream(path), path)) yield describeZooKeeper(transaction);
+      return;
+    case "zookeeper":
+      throw new Refusal(`Name one of the files log.* in ${path}.`);
+    case "zookeeper snapshot":
+      throw new Refusal(`${path} is a snapshot: rookery state ${path}`);
+  }
+}
+
+/**
+ * The log in a data directory. The default engine's log is read directly, also if the engine would refuse to open it.
+ */
+async function* entriesIn(directory: string): AsyncGenerator<LogEntry, void> {
+  if (engineNameIn(directory) === DEFAULT_ENGINE) return yield* readStoredLog(directory);
+  const engine = await readStopped(directory);
+  try {
+    const { log } = engine;
+    for (let next = log.firstIndex; next <= log.last.index; ) {
+      const entries = await log.read(next, { entriesMax: 1024, bytesMax: 4 << 20 });
+      yield* entries;
+      next += entries.length;
+    }
+  } finally {
+    await engine.close();
+  }
+}
