@@ -74,6 +74,8 @@ export class Context {
   private readonly connected = new Map<number, number>();
   /** Members whose connection has too much queued. They get no more entries for now. */
   readonly paused = new Set<number>();
+  /** Members whose present connection has shown another history (S5). */
+  readonly forked = new Set<number>();
   readonly views = new Map<number, PeerView>();
   /**
    * The promises and acknowledgements witnessed of each voter. A disk that reports less was restored from an old copy.
@@ -89,6 +91,8 @@ export class Context {
   /** The record that is on the disk. */
   durablePromises: Promises;
   commit: number;
+  /** What an earlier process of this disk knew to be committed. */
+  readonly commitHint: number;
   applied: number;
   effects: Effects | undefined;
   failed: Fatal | undefined;
@@ -122,6 +126,8 @@ export class Context {
     this.promised = [{ epoch: boot.promises.acceptedEpoch, leader: boot.promises.acceptedLeader }];
     this.durablePromises = boot.promises;
     this.commit = boot.applied.index;
+    // mutation: commit-hint-counts
+    this.commitHint = Math.min(boot.commitHint ?? 0, boot.last.index);
     this.applied = boot.applied.index;
     this.guest = !isFounder && !belongs && !boot.vouched;
     this.translation = this.translate();
@@ -144,6 +150,7 @@ export class Context {
       snapshots: [],
       snapshotsCancelled: [],
       backlogged: undefined,
+      forked: undefined,
       fatal: undefined,
     };
     return this.effects;
@@ -271,6 +278,7 @@ export class Context {
     this.links.delete(sid);
     this.paused.delete(sid);
     this.views.delete(sid);
+    this.forked.delete(sid);
     if (this.unheard.delete(sid)) this.silent.add(sid);
   }
 

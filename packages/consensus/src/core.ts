@@ -281,6 +281,7 @@ export class Core {
     // (E4).
     const isKnown = this.context.links.has(from) || this.context.isKnown(from);
     if (!this.beginInput(now) || !isKnown || from === this.context.sid) return;
+    if (this.context.forked.size > 0 && this.context.forked.has(from)) return;
     if (message.type === "hail") {
       this.context.heard(from);
       // mutation: note-new-disk
@@ -554,8 +555,14 @@ export class Core {
   }
 
   private onElectionResult(leader: number): void {
-    if (leader === this.context.sid) this.lead();
-    else this.follow(leader);
+    if (leader !== this.context.sid) {
+      this.follow(leader);
+      return;
+    }
+    this.lead();
+    // Its voters may not hear each other, and would then learn the result only when they ask again (E3).
+    // mutation: winner-announces
+    if (this.leader !== undefined) this.context.broadcast(this.context.peers, this.leader.notify());
   }
 
   private lead(): void {
@@ -672,7 +679,7 @@ export class Core {
     leader?.onNotify(from, notify);
     if (follower?.leader === from) {
       if (follower.stage === "join" && this.election.resume(from, notify)) this.follower = undefined;
-      else follower.onLeaderNotify(notify);
+      else follower.onLeaderNotify(notify, this.election.round);
     }
     // The calls above may have begun an election here. The sender's vote then counts in it.
     if (this.election.active && notify.state === "looking") this.election.onVote(from, notify);

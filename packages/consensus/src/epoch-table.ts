@@ -3,7 +3,7 @@
  * grows by one per entry, as the index does. So the rows alone give the zxid of any entry.
  */
 import { encodeConfigurations } from "./configuration.ts";
-import type { Configuration, EpochRow, Zxid } from "./types.ts";
+import type { Configuration, EpochRow, Position, Zxid } from "./types.ts";
 
 /**
  * The row for entries before the first epoch start. A log that began without an epoch start gives them the zxids (0,
@@ -43,6 +43,8 @@ export function matchPoint(
     const own = ours[a] as EpochRow;
     const other = theirs[b] as EpochRow;
     if (own.epoch === other.epoch && own.leader === other.leader && own.startIndex === other.startIndex) {
+      // mutation: marks-differ
+      if (own.mark && other.mark && own.mark !== other.mark) return own.startIndex;
       return Math.min(endOf(ours, a, ourLast), endOf(theirs, b, theirLast));
     }
     // The newer row has no counterpart in the other log. If one epoch has two different rows, neither has a
@@ -56,6 +58,15 @@ export function matchPoint(
 function endOf(rows: readonly EpochRow[], at: number, last: number): number {
   const next = rows[at + 1];
   return next === undefined ? last : next.startIndex - 1;
+}
+
+/** The rows of a log whose last entry is `last`. That entry may give the last row its mark, or leave it without. */
+export function markedAt(rows: readonly EpochRow[], { epoch, counter, chain }: Position): EpochRow[] {
+  return rows.map((row) => {
+    if (row.epoch !== epoch || epoch === 0 || counter > 1) return row;
+    const { mark: _, ...bare } = row;
+    return counter === 0 ? bare : { ...bare, mark: chain };
+  });
 }
 
 /**

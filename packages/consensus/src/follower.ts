@@ -1,12 +1,12 @@
 /**
  * A member that follows: it promises its leader an epoch, synchronises its log with the leader's, and acknowledges what
- * is durable (§7, S1–S4). Observers do the same, and belong to no quorum (§9).
+ * is durable (§7, S1–S5). Observers do the same, and belong to no quorum (§9).
  */
 import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
 import { broken, invariant } from "./invariants.ts";
 import type { Roster } from "./roster.ts";
-import type { Append, AppendAck, ConfigurationRow, EpochRow, Heartbeat, NewEpoch, Notify, Position } from "./types.ts";
+import type { Append, AppendAck, ConfigurationRow, Entry, EpochRow, Heartbeat, NewEpoch, Notify, Position } from "./types.ts";
 import { UNKNOWN_CHAIN } from "./types.ts";
 import { compareZxid, nameOf, sameZxid } from "./zxid.ts";
 
@@ -100,20 +100,21 @@ export class Follower {
     else if (this.stage === "led" && !this.heardInEpoch) this.ackEpoch();
   }
 
-  /** The server that this member follows reports its own role (E6). */
-  onLeaderNotify(notify: Notify): void {
+  /**
+   * The server that this member follows reports its own role (E6).
+   * @param round - The round in which this member chose it.
+   */
+  onLeaderNotify(notify: Notify, round: number): void {
     const { context } = this;
     if (notify.state === "leading") {
       this.contactAt = context.now;
       return;
     }
     // The server may not know yet that it is elected: its last vote and the votes for it are on their way at the same
-    // time.
-    const mayNotKnow =
-      this.stage === "join" &&
-      notify.state === "looking" &&
-      notify.vote.sid === this.leader &&
-      context.now - this.beganAt < 2 * context.config.timeouts.heartbeatMs;
+    // time. That is no contact, so the election timeout bounds the wait.
+    const stands = notify.state === "looking" && notify.vote.sid === this.leader;
+    // mutation: candidate-may-not-know
+    const mayNotKnow = this.stage === "join" && stands && notify.round <= round;
     if (!mayNotKnow) this.leave("the leader does not lead");
   }
 
@@ -215,15 +216,18 @@ export class Follower {
 
   append(message: Append): void {
     if (!this.isCurrent(message.epoch)) return;
-    const { context } = this;
     this.recordContact(message.sentAt, message.commit);
-    if (!this.matches(message.prev)) {
+    const match = this.compare(message.prev);
+    if (match === "forked") {
+      this.leaveFork(message.prev);
+      return;
+    }
+    if (match === "other") {
       this.rejectDue = true;
       return;
     }
     this.verified = Math.max(this.verified, message.prev.index);
-    this.take(message);
-    if (context.failed !== undefined) return;
+    if (!this.take(message)) return;
     this.leaderDurable = Math.max(this.leaderDurable, message.durable ?? 0);
     this.commit(message.commit);
   }
@@ -266,37 +270,45 @@ export class Follower {
     this.ackSentAt = Math.max(this.ackSentAt, sentAt);
   }
 
-  /** Whether this log is the same as the leader's up to `prev` (S1). */
-  private matches(prev: Position): boolean {
-    const { log } = this.context;
-    if (prev.index <= this.verified) return true;
-    const own = log.positionAt(prev.index);
+  /** Compares an entry of the leader with this log (S1, S5). `other`: this log has another one there, or none. */
+  private compare(theirs: Position): "same" | "other" | "forked" {
+    if (theirs.index <= this.verified) return "same";
+    const own = this.context.log.positionAt(theirs.index);
     // mutation: prev-zxid
-    if (own === undefined || !sameZxid(own, prev)) return false;
-    return own.chain === prev.chain || own.chain === UNKNOWN_CHAIN || prev.chain === UNKNOWN_CHAIN;
+    if (own === undefined || !sameZxid(own, theirs)) return "other";
+    const areKnown = own.chain !== UNKNOWN_CHAIN && theirs.chain !== UNKNOWN_CHAIN;
+    // mutation: same-zxid-other-chain
+    return areKnown && own.chain !== theirs.chain ? "forked" : "same";
   }
 
-  /** S2: skips entries that are here already, truncates the log at the first conflict, and appends the rest. */
-  private take({ prev, entries }: Append): void {
+  /** The highest index that this disk knows to be committed. */
+  private get committed(): number {
+    return Math.max(this.context.commit, this.context.commitHint);
+  }
+
+  /**
+   * S2: skips entries that are here already, truncates the log at the first conflict, and appends the rest.
+   * @returns False if this member has left its leader (S5).
+   */
+  private take({ prev, entries }: Append): boolean {
     const { context } = this;
     const { log } = context;
     let before = prev;
     for (const entry of entries) {
       if (entry.index !== before.index + 1) throw broken(`entry ${entry.index} sent after ${before.index}`);
       if (entry.index > this.verified) {
-        const own = entry.index <= log.last.index ? log.positionAt(entry.index) : undefined;
+        const match = entry.index <= log.last.index ? this.compare(entry) : undefined;
+        if (match === "forked") return this.leaveFork(entry);
         // mutation: cut-only-conflicts
-        if (own !== undefined && !sameZxid(own, entry)) {
+        if (match === "other") {
           // mutation: conflict-below-commit
-          if (entry.index <= context.commit) {
-            this.diverged(own, entry);
-            return;
-          }
+          if (entry.index <= this.committed) return this.leaveFork(entry);
           context.trace("truncates", { from: log.last.index, to: before.index });
           log.truncate(positionOf(before), context.out.stores, context.commit);
         }
-        if (entry.index === log.last.index + 1) log.append(entry);
-        else this.ackDue = true;
+        if (entry.index !== log.last.index + 1) this.ackDue = true;
+        else if (before.chain === log.last.chain || this.continues(entry)) log.append(entry);
+        else return this.leaveFork(entry);
         this.verified = entry.index;
       } else {
         // The leader has sent this entry again, so it may have missed the acknowledgement.
@@ -304,6 +316,14 @@ export class Follower {
       }
       before = entry;
     }
+    return true;
+  }
+
+  /** Whether the entry's chain follows from the end of this log. It is needed if the leader has not named its own. */
+  private continues(entry: Entry): boolean {
+    const { log, config } = this.context;
+    // mutation: chain-continues
+    return log.last.chain === UNKNOWN_CHAIN || config.chainOf(log.last.chain, entry) === entry.chain;
   }
 
   /** S3: commits no more than what is known to be the leader's. */
@@ -339,12 +359,14 @@ export class Follower {
     return this.serving && this.pair.isQuorum;
   }
 
-  private diverged(own: Position, theirs: Position): void {
-    this.context.fail(
-      "diverged",
-      `The leader, server ${this.leader}, has entry ${nameOf(theirs)} where this server has committed ${nameOf(own)}. One of the two ` +
-        "disks holds what was never agreed on. This server stops, so that no client sees both. Keep both data directories for analysis.",
-    );
+  /** S5: the leader's history and this one have diverged at or before `at`. Returns false. */
+  private leaveFork(at: Position): false {
+    const { context, leader } = this;
+    context.forked.add(leader);
+    context.views.delete(leader);
+    context.out.forked = leader;
+    this.leave(`the leader has another history at ${nameOf(at)}`);
+    return false;
   }
 
   /** Replaces log and state with the leader's snapshot. False if the snapshot is not needed or must not be used. */
@@ -363,6 +385,8 @@ export class Follower {
       this.ackDue = true;
       return false;
     }
+    // mutation: snapshot-lacks-committed
+    if (match !== undefined && match < this.committed) return this.leaveFork(position);
     // The logs share no epoch. Nothing shows that the entries after the snapshot were not committed, so they must stay.
     // mutation: snapshot-of-unrelated-log
     if (match === undefined && log.last.index > position.index) return false;

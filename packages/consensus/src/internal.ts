@@ -1,7 +1,7 @@
 /** For other packages of Rookery only; it has no compatibility guarantee. */
 
 export { configurationsOf, encodeConfigurations } from "./configuration.ts";
-export { encodeEpochStart, GENESIS_ROW, rowOf, zxidAt } from "./epoch-table.ts";
+export { encodeEpochStart, GENESIS_ROW, markedAt, rowOf, zxidAt } from "./epoch-table.ts";
 export { formatOfEpoch, loggedMembers, membersOfEpoch, withVoting } from "./logged.ts";
 export { Membership } from "./membership.ts";
 export { quorumSystemOf } from "./quorum.ts";

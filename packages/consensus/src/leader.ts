@@ -363,7 +363,10 @@ export class Leader {
       // its log is checked again.
       if (progress.active) this.joins.set(progress.sid, { acceptedEpoch: 0 });
     }
+    const changesVoters = context.translation.outgoing.length > 0;
     const entry = this.append(ENTRY.epochStart, start, claim.epoch, 0);
+    // mutation: members-durable-first
+    if (changesVoters) this.sending.waitsFor = entry.index;
     context.trace("elected", { epoch: claim.epoch, start: entry.index, inPlace });
     for (const [sid, ack] of claim.acks) {
       if (ack !== undefined) this.admitLearner(sid, ack);

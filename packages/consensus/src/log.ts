@@ -3,7 +3,7 @@
  * disk. Memory is ahead of the disk. A completed operation confirms only what still exists (§5.2).
  */
 import { isConfiguration } from "./configuration.ts";
-import { GENESIS_ROW, rowOf, zxidAt } from "./epoch-table.ts";
+import { GENESIS_ROW, markedAt, rowOf, zxidAt } from "./epoch-table.ts";
 import { broken, invariant } from "./invariants.ts";
 import {
   type BootState,
@@ -109,7 +109,8 @@ export class CoreLog {
     if (entry !== undefined) return entry;
     if (index > this.last.index) return undefined;
     const zxid = zxidAt(this.rows, index);
-    return zxid && { index, epoch: zxid.epoch, counter: zxid.counter, chain: UNKNOWN_CHAIN };
+    const mark = zxid?.counter === 1 ? this.rows.find(({ epoch }) => epoch === zxid.epoch)?.mark : undefined;
+    return zxid && { index, epoch: zxid.epoch, counter: zxid.counter, chain: mark ?? UNKNOWN_CHAIN };
   }
 
   append(entry: Entry): void {
@@ -128,6 +129,7 @@ export class CoreLog {
     this.undurableBytes += entry.payload.length;
     this.unstored.push(entry);
     this.last = entry;
+    if (entry.counter === 1) this.rows = markedAt(this.rows, entry);
     if (opens) {
       const row = rowOf(entry);
       this.rows.push(row);
@@ -169,6 +171,7 @@ export class CoreLog {
     if (this.before.index > index) this.before = position;
     const rows = this.rows.length;
     while (this.rows.length > 1 && (this.rows.at(-1) as EpochRow).startIndex > index) this.rows.pop();
+    if (position.counter === 0) this.rows = markedAt(this.rows, position);
     const before = this.configurations.length;
     // mutation: truncate-configurations
     while ((this.configurations.at(-1)?.index ?? 0) > index) this.configurations.pop();
@@ -197,7 +200,7 @@ export class CoreLog {
     this.tailBytes = 0;
     this.before = position;
     this.last = position;
-    this.rows = [...rows];
+    this.rows = markedAt(rows, position);
     // mutation: snapshot-configuration
     this.configurations = configuration === undefined ? [] : [configuration];
     this.firstIndex = position.index + 1;

@@ -20,6 +20,8 @@ export class Sending {
   private readonly context: Context;
   private readonly learners: ReadonlyMap<number, Progress>;
   private readonly lead: Lead;
+  /** No entry and no snapshot is sent before this index is on the leader's own disk (§13.7). */
+  waitsFor = 0;
   private logReadId = 0;
   private readonly logReads = new Map<number, { readonly sid: number; readonly from: number }>();
   private shared: { readonly from: number; readonly to: number; readonly entries: readonly Entry[]; bytes: number } =
@@ -33,6 +35,7 @@ export class Sending {
 
   /** Sends each learner what is due. */
   flush(): void {
+    if (this.context.log.durable < this.waitsFor) return;
     for (const progress of this.learners.values()) this.pump(progress);
     this.scheduleSnapshots();
   }

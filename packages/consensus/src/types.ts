@@ -195,6 +195,8 @@ export interface BootState {
   readonly last: Position;
   /** The last entry that the state contains. Only committed entries are applied, so it is committed. */
   readonly applied: Position;
+  /** An index that was committed when the log was last written. It is not delivered, and never given up (S5). */
+  readonly commitHint?: number | undefined;
   /** One row for every epoch in state and log, oldest first. */
   readonly epochs: readonly EpochRow[];
   /** The configuration of the state, if a reconfiguration set one, and those of the log after it, oldest first. */
@@ -332,6 +334,8 @@ export interface Effects {
   readonly snapshots: number[];
   /** Replace the connections to these servers if you can, or the election waits behind a failed leader's backlog. */
   backlogged?: number[] | undefined;
+  /** This leader has another history (S5). Its messages are ignored until its connection ends. */
+  forked?: number | undefined;
   fatal: Fatal | undefined;
 }
 

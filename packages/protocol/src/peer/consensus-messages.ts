@@ -31,6 +31,8 @@ export interface EpochRow {
    * epoch.
    */
   readonly members?: Uint8Array | undefined;
+  /** The chain of the first entry after the start, if it is known (consensus §7.2). */
+  readonly mark?: number | undefined;
 }
 
 export interface Founder {

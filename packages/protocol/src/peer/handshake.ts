@@ -36,8 +36,6 @@ export interface Hello {
    * A 32-bit checksum of id, host and port for each member that the sender's log names.
    */
   readonly members?: readonly number[] | undefined;
-  /** Those of {@link members} that have a vote and no connection to the sender. */
-  readonly missing?: readonly number[] | undefined;
   /** The sender has a leader. */
   readonly serving?: boolean | undefined;
   /** The hello only announces the sender's address, and asks the receiver to dial back. `toSid` is ignored. */
@@ -51,8 +49,11 @@ export interface Hello {
   readonly awaited?: readonly number[] | undefined;
   /** The other voters of the sender's lines, while its log gives a vote to it alone. It is only used for advice. */
   readonly added?: readonly number[] | undefined;
-  /** The ids of {@link members}, if the sender's ensemble began with a restore. */
-  readonly ids?: readonly number[] | undefined;
+  /**
+   * The voters with which the sender would bootstrap if it were emptied. Empty if it would not, and undefined if it
+   * does not say.
+   */
+  readonly founding?: readonly number[] | undefined;
   /** The end of the sender's log, and a time after which it has no write. Undefined if it has no data. */
   readonly writes?: { readonly epoch: number; readonly counter: number; readonly untilMs: number } | undefined;
 }
@@ -65,12 +66,10 @@ export interface Lineage {
   readonly epoch: number;
   /** The operator has made a copy, which replaces no ensemble. */
   readonly isClone: boolean;
-  /** The sources that a command has replaced explicitly. For any other, a replacement is only inferred. */
+  /** The sources that a command has replaced. Their servers stop when they hear of that. */
   readonly replaces?: readonly string[] | undefined;
   /** The sources from which a clone was made. No descendant of that clone replaces them. */
   readonly originals?: readonly string[] | undefined;
-  /** A checksum of id, host and port for each member of the last source. */
-  readonly seats?: readonly number[] | undefined;
 }
 
 /**
@@ -107,15 +106,8 @@ export interface Ping {
    * The sender's leader, for a server that is no member: nobody calls such a server.
    */
   readonly leader?: LeaderAddresses;
-  /**
-   * A server of an older ensemble on the same addresses has called the sender, which stops.
-   */
-  readonly rival?: Pick<Hello, "fromSid" | "clusterId" | "missing"> & {
-    /** The calling ensemble is not older, but a restore that has replaced the sender's. */
-    readonly isSuccessor?: boolean | undefined;
-    /** The replacement is recorded, not inferred. */
-    readonly isRecorded?: boolean | undefined;
-  };
+  /** The sender stops, because it has met this server of its ensemble's recorded replacement. */
+  readonly rival?: Pick<Hello, "fromSid" | "clusterId">;
   /**
    * The sender's own addresses, and those at which its connected members listen.
    */

@@ -512,9 +512,13 @@ function readRow(input: ProtoReader, rows: EpochRow[]): void {
   let leader = 0;
   let startIndex = 0;
   let members: Uint8Array | undefined;
+  let mark = 0;
   const outer = input.enter();
   for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
     switch (tag) {
+      case 0x2d:
+        mark = input.fixed32();
+        break;
       case 0x08:
         epoch = input.uint32();
         break;
@@ -537,7 +541,7 @@ function readRow(input: ProtoReader, rows: EpochRow[]): void {
     fail(`epoch ${epoch} from ${startIndex} behind epoch ${before.epoch} from ${before.startIndex}`);
   }
   if (leader > SID_MAX) fail(`server id ${leader}`);
-  rows.push(members === undefined ? { epoch, leader, startIndex } : { epoch, leader, startIndex, members });
+  rows.push({ epoch, leader, startIndex, ...(members && { members }), ...(mark !== 0 && { mark }) });
 }
 
 /** Reads a `Level` or a `Founder`. */

@@ -229,8 +229,9 @@ export function writeForwardReply({ first, indexes, codes, mayOvertake }: Of<"fo
 
 function rowFields(rows: readonly EpochRow[], field: number): void {
   for (let i = rows.length - 1; i >= 0; i--) {
-    const { epoch, leader, startIndex } = rows[i] as EpochRow;
+    const { epoch, leader, startIndex, mark = 0 } = rows[i] as EpochRow;
     const before = written();
+    fixed32Field(mark, 5);
     safeField(startIndex, 3);
     uint32Field(leader, 2);
     uint32Field(epoch, 1);

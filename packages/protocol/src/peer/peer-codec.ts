@@ -346,7 +346,7 @@ function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): pee
 
 function helloShapeOf(hello: Hello): peer.Hello.$Shape {
   const { protoMin, protoMax, toSid, proof, announces, serving, lineage, writes } = hello;
-  const { members = [], missing = [], awaited = [], added = [], ids = [] } = hello;
+  const { members = [], awaited = [], added = [], founding } = hello;
   return {
     protoMin,
     protoMax,
@@ -356,10 +356,9 @@ function helloShapeOf(hello: Hello): peer.Hello.$Shape {
     plane: PLANES.indexOf(hello.plane),
     ...senderShapeOf(hello),
     members: [...members],
-    missing: [...missing],
     awaited: [...awaited],
     added: [...added],
-    ids: [...ids],
+    founding: founding?.length === 0 ? [0] : [...(founding ?? [])],
     ...(proof && { proof }),
     ...(serving && { serving }),
     ...(announces && { announces }),
@@ -369,24 +368,18 @@ function helloShapeOf(hello: Hello): peer.Hello.$Shape {
 }
 
 function lineageShapeOf(lineage: Lineage): peer.Lineage.$Shape {
-  const { sources, epoch, isClone, replaces = [], originals = [], seats = [] } = lineage;
+  const { sources, epoch, isClone, replaces = [], originals = [] } = lineage;
   return {
     sources: sources.map(longOfId),
     epoch,
     clone: isClone,
     replaces: replaces.map(longOfId),
     originals: originals.map(longOfId),
-    seats: [...seats],
   };
 }
 
 function rivalShapeOf(rival: NonNullable<Ping["rival"]>): peer.Rival.$Shape {
-  return {
-    ...senderShapeOf(rival),
-    ...(rival.isSuccessor && { successor: true }),
-    ...(rival.isRecorded && { recorded: true }),
-    missing: [...(rival.missing ?? [])],
-  };
+  return { ...senderShapeOf(rival), successor: true, recorded: true };
 }
 
 function addressesShapeOf({ sid, addresses }: LeaderAddresses): peer.Leader.$Shape {
@@ -548,12 +541,11 @@ function helloOf(hello: peer.Hello): Hello {
     plane: nameOf(PLANES, plane),
     ...(hello.proof.length > 0 && { proof: hello.proof }),
     ...(hello.members.length > 0 && { members: hello.members.slice(0, SID_MAX) }),
-    ...(hello.missing.length > 0 && { missing: hello.missing.slice(0, SID_MAX) }),
     ...(hello.serving && { serving: true }),
     ...(hello.announces && { announces: true }),
     ...(hello.awaited.length > 0 && { awaited: hello.awaited.slice(0, SID_MAX) }),
     ...(hello.added.length > 0 && { added: hello.added.slice(0, SID_MAX) }),
-    ...(hello.ids.length > 0 && { ids: hello.ids.slice(0, SID_MAX) }),
+    ...(hello.founding.length > 0 && { founding: hello.founding.slice(0, SID_MAX).filter((sid) => sid !== 0) }),
     ...(lineage && { lineage: lineageOf(lineage) }),
     ...(writes && { writes: writesOf(writes) }),
   };
@@ -562,7 +554,7 @@ function helloOf(hello: peer.Hello): Hello {
 /** The fields of a hello that name the sender and its ensemble. */
 type Sender = Pick<Hello, "fromSid" | "clusterId">;
 
-function lineageOf({ sources, epoch, clone, replaces, originals, seats }: peer.Lineage.$Shape): Lineage {
+function lineageOf({ sources, epoch, clone, replaces, originals }: peer.Lineage.$Shape): Lineage {
   const idsOf = (longs: typeof sources) => (longs ?? []).slice(0, SID_MAX).map(idOfLong);
   return {
     sources: idsOf(sources),
@@ -570,21 +562,11 @@ function lineageOf({ sources, epoch, clone, replaces, originals, seats }: peer.L
     isClone: clone === true,
     ...(replaces?.length && { replaces: idsOf(replaces) }),
     ...(originals?.length && { originals: idsOf(originals) }),
-    ...(seats?.length && { seats: seats.slice(0, SID_MAX) }),
   };
 }
 
 function writesOf({ epoch, counter, untilMs }: peer.Writes.$Shape): NonNullable<Hello["writes"]> {
   return { epoch: epoch ?? 0, counter: counter ?? 0, untilMs: untilMs ? safeIntegerOf(untilMs) : 0 };
-}
-
-function rivalOf(rival: peer.Rival.$Shape): NonNullable<Ping["rival"]> {
-  return {
-    ...senderOf(rival),
-    ...(rival.successor === true && { isSuccessor: true }),
-    ...(rival.recorded === true && { isRecorded: true }),
-    ...(rival.missing?.length && { missing: rival.missing.slice(0, SID_MAX) }),
-  };
 }
 
 function senderShapeOf({ fromSid, clusterId }: Sender): peer.Rival.$Shape {
@@ -614,8 +596,8 @@ function shapeOf({ index, epoch, counter, chain }: Position): peer.Position.$Sha
   return { index: longOfNumber(index), epoch, counter, chain };
 }
 
-function rowOf({ epoch, leader, startIndex }: EpochRow): peer.EpochRow.$Shape {
-  return { epoch, leader, startIndex: longOfNumber(startIndex) };
+function rowOf({ epoch, leader, startIndex, mark = 0 }: EpochRow): peer.EpochRow.$Shape {
+  return { epoch, leader, startIndex: longOfNumber(startIndex), mark };
 }
 
 function positionOf(position: peer.Position.$Shape | null | undefined): Position {
@@ -642,7 +624,7 @@ function pingOf({ places, leader, rival, members, report, padding }: peer.Ping):
     type: "ping",
     ...(found.length > 0 && { places: found }),
     ...(leader && { leader: addressesOf(leader) }),
-    ...(rival && { rival: rivalOf(rival) }),
+    ...(rival?.recorded === true && { rival: senderOf(rival) }),
     ...(members.length > 0 && { members: members.slice(0, SID_MAX).map(addressesOf) }),
     ...(report && { report: reportOf(report) }),
     ...(padding.length > 0 && { paddingBytes: padding.length }),

@@ -337,23 +337,20 @@ export namespace peer {
         /** Hello announces. */
         announces: boolean;
 
-        /** Hello missing. */
-        missing: number[];
-
         /** Hello lineage. */
         lineage?: (peer.Lineage.$Properties|null);
 
         /** Hello awaited. */
         awaited: number[];
 
-        /** Hello ids. */
-        ids: number[];
-
         /** Hello writes. */
         writes?: (peer.Writes.$Properties|null);
 
         /** Hello added. */
         added: number[];
+
+        /** Hello founding. */
+        founding: number[];
 
         /**
          * Creates a new Hello instance using the specified properties.
@@ -423,23 +420,20 @@ export namespace peer {
             /** Hello announces */
             announces?: (boolean|null);
 
-            /** Hello missing */
-            missing?: (number[]|null);
-
             /** Hello lineage */
             lineage?: (peer.Lineage.$Properties|null);
 
             /** Hello awaited */
             awaited?: (number[]|null);
 
-            /** Hello ids */
-            ids?: (number[]|null);
-
             /** Hello writes */
             writes?: (peer.Writes.$Properties|null);
 
             /** Hello added */
             added?: (number[]|null);
+
+            /** Hello founding */
+            founding?: (number[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -560,9 +554,6 @@ export namespace peer {
         /** Lineage originals. */
         originals: Long[];
 
-        /** Lineage seats. */
-        seats: number[];
-
         /**
          * Creates a new Lineage instance using the specified properties.
          * @param [properties] Properties to set
@@ -609,9 +600,6 @@ export namespace peer {
 
             /** Lineage originals */
             originals?: (Long[]|null);
-
-            /** Lineage seats */
-            seats?: (number[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -960,9 +948,6 @@ export namespace peer {
         /** Rival recorded. */
         recorded: boolean;
 
-        /** Rival missing. */
-        missing: number[];
-
         /**
          * Creates a new Rival instance using the specified properties.
          * @param [properties] Properties to set
@@ -1006,9 +991,6 @@ export namespace peer {
 
             /** Rival recorded */
             recorded?: (boolean|null);
-
-            /** Rival missing */
-            missing?: (number[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -1345,6 +1327,9 @@ export namespace peer {
         /** EpochRow members. */
         members: Uint8Array;
 
+        /** EpochRow mark. */
+        mark: number;
+
         /**
          * Creates a new EpochRow instance using the specified properties.
          * @param [properties] Properties to set
@@ -1388,6 +1373,9 @@ export namespace peer {
 
             /** EpochRow members */
             members?: (Uint8Array|null);
+
+            /** EpochRow mark */
+            mark?: (number|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

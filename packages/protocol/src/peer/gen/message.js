@@ -383,10 +383,9 @@ export const peer = $root.peer = (() => {
 
         const Hello = function (properties) {
             this.members = [];
-            this.missing = [];
             this.awaited = [];
-            this.ids = [];
             this.added = [];
+            this.founding = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -405,12 +404,11 @@ export const peer = $root.peer = (() => {
         Hello.prototype.members = $util.emptyArray;
         Hello.prototype.serving = false;
         Hello.prototype.announces = false;
-        Hello.prototype.missing = $util.emptyArray;
         Hello.prototype.lineage = null;
         Hello.prototype.awaited = $util.emptyArray;
-        Hello.prototype.ids = $util.emptyArray;
         Hello.prototype.writes = null;
         Hello.prototype.added = $util.emptyArray;
+        Hello.prototype.founding = $util.emptyArray;
 
         Hello.create = function(properties) {
             return new Hello(properties);
@@ -447,18 +445,16 @@ export const peer = $root.peer = (() => {
                 writer.uint32(88).bool(message.serving);
             if (message.announces != null && $Object.hasOwnProperty.call(message, "announces") && message.announces !== false)
                 writer.uint32(96).bool(message.announces);
-            if (message.missing != null && message.missing.length)
-                writer.uint32(106).fixed32s(message.missing);
             if (message.lineage != null && $Object.hasOwnProperty.call(message, "lineage"))
                 $root.peer.Lineage.encode(message.lineage, writer.uint32(114).fork(), _depth + 1).ldelim();
             if (message.awaited != null && message.awaited.length)
                 writer.uint32(122).uint32s(message.awaited);
-            if (message.ids != null && message.ids.length)
-                writer.uint32(130).uint32s(message.ids);
             if (message.writes != null && $Object.hasOwnProperty.call(message, "writes"))
                 $root.peer.Writes.encode(message.writes, writer.uint32(138).fork(), _depth + 1).ldelim();
             if (message.added != null && message.added.length)
                 writer.uint32(146).uint32s(message.added);
+            if (message.founding != null && message.founding.length)
+                writer.uint32(154).uint32s(message.founding);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -605,20 +601,6 @@ export const peer = $root.peer = (() => {
                             delete message.announces;
                         continue;
                     }
-                case 13: {
-                        if (wireType === 2) {
-                            if (!(message.missing && message.missing.length))
-                                message.missing = [];
-                            reader.fixed32s(message.missing);
-                            continue;
-                        }
-                        if (wireType !== 5)
-                            break;
-                        if (!(message.missing && message.missing.length))
-                            message.missing = [];
-                        message.missing.push(reader.fixed32());
-                        continue;
-                    }
                 case 14: {
                         if (wireType !== 2)
                             break;
@@ -639,20 +621,6 @@ export const peer = $root.peer = (() => {
                         message.awaited.push(reader.uint32());
                         continue;
                     }
-                case 16: {
-                        if (wireType === 2) {
-                            if (!(message.ids && message.ids.length))
-                                message.ids = [];
-                            reader.uint32s(message.ids);
-                            continue;
-                        }
-                        if (wireType !== 0)
-                            break;
-                        if (!(message.ids && message.ids.length))
-                            message.ids = [];
-                        message.ids.push(reader.uint32());
-                        continue;
-                    }
                 case 17: {
                         if (wireType !== 2)
                             break;
@@ -671,6 +639,20 @@ export const peer = $root.peer = (() => {
                         if (!(message.added && message.added.length))
                             message.added = [];
                         message.added.push(reader.uint32());
+                        continue;
+                    }
+                case 19: {
+                        if (wireType === 2) {
+                            if (!(message.founding && message.founding.length))
+                                message.founding = [];
+                            reader.uint32s(message.founding);
+                            continue;
+                        }
+                        if (wireType !== 0)
+                            break;
+                        if (!(message.founding && message.founding.length))
+                            message.founding = [];
+                        message.founding.push(reader.uint32());
                         continue;
                     }
                 }
@@ -809,7 +791,6 @@ export const peer = $root.peer = (() => {
             this.sources = [];
             this.replaces = [];
             this.originals = [];
-            this.seats = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -821,7 +802,6 @@ export const peer = $root.peer = (() => {
         Lineage.prototype.clone = false;
         Lineage.prototype.replaces = $util.emptyArray;
         Lineage.prototype.originals = $util.emptyArray;
-        Lineage.prototype.seats = $util.emptyArray;
 
         Lineage.create = function(properties) {
             return new Lineage(properties);
@@ -844,8 +824,6 @@ export const peer = $root.peer = (() => {
                 writer.uint32(34).fixed64s(message.replaces);
             if (message.originals != null && message.originals.length)
                 writer.uint32(42).fixed64s(message.originals);
-            if (message.seats != null && message.seats.length)
-                writer.uint32(50).fixed32s(message.seats);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -937,20 +915,6 @@ export const peer = $root.peer = (() => {
                         if (!(message.originals && message.originals.length))
                             message.originals = [];
                         message.originals.push(reader.fixed64());
-                        continue;
-                    }
-                case 6: {
-                        if (wireType === 2) {
-                            if (!(message.seats && message.seats.length))
-                                message.seats = [];
-                            reader.fixed32s(message.seats);
-                            continue;
-                        }
-                        if (wireType !== 5)
-                            break;
-                        if (!(message.seats && message.seats.length))
-                            message.seats = [];
-                        message.seats.push(reader.fixed32());
                         continue;
                     }
                 }
@@ -1412,7 +1376,6 @@ export const peer = $root.peer = (() => {
     peer.Rival = (function() {
 
         const Rival = function (properties) {
-            this.missing = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1423,7 +1386,6 @@ export const peer = $root.peer = (() => {
         Rival.prototype.clusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Rival.prototype.successor = false;
         Rival.prototype.recorded = false;
-        Rival.prototype.missing = $util.emptyArray;
 
         Rival.create = function(properties) {
             return new Rival(properties);
@@ -1444,8 +1406,6 @@ export const peer = $root.peer = (() => {
                 writer.uint32(24).bool(message.successor);
             if (message.recorded != null && $Object.hasOwnProperty.call(message, "recorded") && message.recorded !== false)
                 writer.uint32(32).bool(message.recorded);
-            if (message.missing != null && message.missing.length)
-                writer.uint32(42).fixed32s(message.missing);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -1513,20 +1473,6 @@ export const peer = $root.peer = (() => {
                             message.recorded = value;
                         else
                             delete message.recorded;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType === 2) {
-                            if (!(message.missing && message.missing.length))
-                                message.missing = [];
-                            reader.fixed32s(message.missing);
-                            continue;
-                        }
-                        if (wireType !== 5)
-                            break;
-                        if (!(message.missing && message.missing.length))
-                            message.missing = [];
-                        message.missing.push(reader.fixed32());
                         continue;
                     }
                 }
@@ -1979,6 +1925,7 @@ export const peer = $root.peer = (() => {
         EpochRow.prototype.leader = 0;
         EpochRow.prototype.startIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         EpochRow.prototype.members = $util.newBuffer([]);
+        EpochRow.prototype.mark = 0;
 
         EpochRow.create = function(properties) {
             return new EpochRow(properties);
@@ -1999,6 +1946,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(24).uint64(message.startIndex);
             if (message.members != null && $Object.hasOwnProperty.call(message, "members") && message.members.length)
                 writer.uint32(34).bytes(message.members);
+            if (message.mark != null && $Object.hasOwnProperty.call(message, "mark") && message.mark !== 0)
+                writer.uint32(45).fixed32(message.mark);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2066,6 +2015,15 @@ export const peer = $root.peer = (() => {
                             message.members = value;
                         else
                             delete message.members;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 5)
+                            break;
+                        if (value = reader.fixed32())
+                            message.mark = value;
+                        else
+                            delete message.mark;
                         continue;
                     }
                 }

@@ -203,6 +203,9 @@ export namespace rookery {
         /** Format fromMs. */
         fromMs: Long;
 
+        /** Format leaseMs. */
+        leaseMs: number;
+
         /**
          * Creates a new Format instance using the specified properties.
          * @param [properties] Properties to set
@@ -261,6 +264,9 @@ export namespace rookery {
 
             /** Format fromMs */
             fromMs?: (Long|null);
+
+            /** Format leaseMs */
+            leaseMs?: (number|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

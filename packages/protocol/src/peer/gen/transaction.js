@@ -392,6 +392,7 @@ export const rookery = $root.rookery = (() => {
 
         Format.prototype.number = 0;
         Format.prototype.fromMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Format.prototype.leaseMs = 0;
 
         Format.create = function(properties) {
             return new Format(properties);
@@ -408,6 +409,8 @@ export const rookery = $root.rookery = (() => {
                 writer.uint32(8).uint32(message.number);
             if (message.fromMs != null && $Object.hasOwnProperty.call(message, "fromMs") && (typeof message.fromMs === "object" ? message.fromMs.low || message.fromMs.high : message.fromMs !== 0))
                 writer.uint32(16).uint64(message.fromMs);
+            if (message.leaseMs != null && $Object.hasOwnProperty.call(message, "leaseMs") && message.leaseMs !== 0)
+                writer.uint32(24).uint32(message.leaseMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -459,6 +462,15 @@ export const rookery = $root.rookery = (() => {
                             delete message.fromMs;
                         continue;
                     }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.leaseMs = value;
+                        else
+                            delete message.leaseMs;
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -499,6 +511,9 @@ export const rookery = $root.rookery = (() => {
                         message.fromMs = object.fromMs;
                     else if (typeof object.fromMs === "object")
                         message.fromMs = new $util.LongBits(object.fromMs.low >>> 0, object.fromMs.high >>> 0).toNumber(true);
+            if (object.leaseMs != null)
+                if ($Number(object.leaseMs) !== 0)
+                    message.leaseMs = object.leaseMs >>> 0;
             return message;
         };
 
@@ -517,6 +532,7 @@ export const rookery = $root.rookery = (() => {
                     object.fromMs = options.longs === $String ? long.toString() : options.longs === $Number ? long.toNumber() : typeof $BigInt !== "undefined" && options.longs === $BigInt ? long.toBigInt() : long;
                 } else
                     object.fromMs = options.longs === $String ? "0" : typeof $BigInt !== "undefined" && options.longs === $BigInt ? $BigInt("0") : 0;
+                object.leaseMs = 0;
             }
             if (message.number != null && $Object.hasOwnProperty.call(message, "number"))
                 object.number = message.number;
@@ -527,6 +543,8 @@ export const rookery = $root.rookery = (() => {
                     object.fromMs = options.longs === $String ? $String(message.fromMs) : message.fromMs;
                 else
                     object.fromMs = options.longs === $String ? $util.Long.prototype.toString.call(message.fromMs) : options.longs === $Number ? new $util.LongBits(message.fromMs.low >>> 0, message.fromMs.high >>> 0).toNumber(true) : message.fromMs;
+            if (message.leaseMs != null && $Object.hasOwnProperty.call(message, "leaseMs"))
+                object.leaseMs = message.leaseMs;
             return object;
         };
 
