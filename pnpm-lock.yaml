@@ -217,6 +217,9 @@ importers:
       '@rookery/admin':
         specifier: workspace:^
         version: link:../../packages/admin
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -442,9 +445,15 @@ importers:
       '@rookery/client':
         specifier: workspace:*
         version: link:../client
+      '@rookery/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@rookery/server':
         specifier: workspace:*
         version: link:../server
+      '@rookery/storage':
+        specifier: workspace:*
+        version: link:../storage
       hono:
         specifier: ^4.13.28
         version: 4.13.28
@@ -452,9 +461,6 @@ importers:
       '@rookery/credentials':
         specifier: workspace:^
         version: link:../credentials
-      '@rookery/storage':
-        specifier: workspace:^
-        version: link:../storage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -553,6 +559,9 @@ importers:
 
   packages/config:
     dependencies:
+      '@rookery/credentials':
+        specifier: workspace:*
+        version: link:../credentials
       '@rookery/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -716,6 +725,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

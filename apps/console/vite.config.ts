@@ -10,7 +10,7 @@ export default defineConfig({
     renderBuiltUrl: (file, { hostType }) => (hostType === "html" ? `console/${file}` : { relative: true }),
   },
   /**
-   * Only types and one constant come from a sibling package. They are read from its sources, so that this build waits
+   * Only types, one constant and `sizeText` come from siblings. They are read from the sources, so this build waits
    * for no other.
    */
   resolve: { conditions: ["@rookery/source"] },

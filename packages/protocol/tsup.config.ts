@@ -15,6 +15,7 @@ export default defineConfig({
     "peer/index": "src/peer/index.ts",
     internal: "src/internal.ts",
     "peer/internal": "src/peer/internal.ts",
+    "size-text": "src/size-text.ts",
   },
   format: "esm",
   target: "es2022",

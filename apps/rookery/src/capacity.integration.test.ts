@@ -94,7 +94,7 @@ describe("rookery compact", { timeout: 300_000 }, () => {
     const compact = (...words: string[]) => run(rookeryCommand(["compact", ...words]));
     expect(await compact(admin)).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^127\.0\.0\.1:\d+: compacted from 4\.\d MB to 0\.\d MB\n$/),
+      stdout: expect.stringMatching(/^127\.0\.0\.1:\d+: compacted from (3\.[89]|4(\.[1-7])?) MiB to [\d.]+ KiB\n$/),
     });
 
     const client = await RawClient.open(server.port);

@@ -7,6 +7,7 @@ export { reference } from "./reference.ts";
 export { describeIgnored } from "./report.ts";
 export { type EnsembleMember, type EnsembleOptions, idOf, joined, ownOf } from "./server-line.ts";
 export { DEFAULT_DATA_DIR, DEFAULT_ENGINE } from "./settings/general.ts";
+export { inBytes } from "./settings/kinds.ts";
 export { listOfKey, namesX509 } from "./settings/sasl.ts";
 export type { Setting } from "./settings/setting.ts";
 export { flagOf, isSetting, NUMBERED, NUMBERED_KEYS, SETTING_KEYS, SETTINGS } from "./settings.ts";

@@ -1,8 +1,8 @@
 /** Turns a JAAS file and the settings of SASL into options of the server. */
 import { resolve } from "node:path";
+import { type JaasModule, SaslError } from "@rookery/credentials";
+import { isKerberos, JavaLogins, type KerberosLogin } from "@rookery/credentials/internal";
 import type { PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
-import type { JaasModule } from "@rookery/server/internal";
-import { isKerberos, JavaLogins, type KerberosLogin, SaslError } from "@rookery/server/internal";
 import { type ConfigurationInput, type Finding, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 import { isExternalProvider, SASL_CLASS } from "./settings/sasl.ts";

@@ -1,5 +1,5 @@
 /** The effective value of each setting, and its origin. */
-import { validateKerberosRules } from "@rookery/server/internal";
+import { validateKerberosRules } from "@rookery/credentials";
 import { isCommented, likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, type Finding, ignoredSetting, problem, redacted, strictProblem, warning } from "./input.ts";
 import { isProtective } from "./protections.ts";

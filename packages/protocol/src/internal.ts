@@ -3,8 +3,9 @@
 export { ipMatches, isDigestAclId, isIpAclId, redactDigests } from "./client/acl.ts";
 export { empty } from "./client/codec.ts";
 export { AddWatchMode, createMode, EventType, KeeperState, WatcherType } from "./client/constants.ts";
+export { type Address, type AskOptions, ask, whyNotServing } from "./client/four-letter-client.ts";
 export { FRAME_BYTES_MAX } from "./client/frames.ts";
-export { GssapiClient, type KerberosPackage } from "./client/gssapi.ts";
+export { GssapiClient, type KerberosPackage, loadKerberos } from "./client/gssapi.ts";
 export {
   isKeeperRead,
   isKeeperWrite,

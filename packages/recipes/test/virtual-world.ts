@@ -3,14 +3,16 @@
  * be replayed, and a busy machine changes nothing. It replaces the process's timers and clocks for one test, so the
  * test's file must be `isolated`.
  */
+
 import { EventEmitter } from "node:events";
 import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { type Client, connect } from "@rookery/client";
 import { STATE_TABLES } from "@rookery/server";
-import { DEFAULT_OPTIONS, Member, openMemoryEngine, type Runtime, SILENT } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS, Member, type Runtime, SILENT } from "@rookery/server/internal";
 import { Clock, timersOn } from "@rookery/stage";
+import { openMemoryEngine } from "@rookery/storage";
 import { Chance } from "@rookery/testkit/chance";
 import { onTestFinished } from "vitest";
 

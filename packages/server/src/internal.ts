@@ -4,11 +4,6 @@
  * programs.
  */
 
-export { type JaasModule, SaslError, validateKerberosRules } from "@rookery/credentials";
-export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "@rookery/credentials/internal";
-export { pathProblem } from "@rookery/protocol/internal";
-export { openMemoryEngine } from "@rookery/storage";
-export { anonymousBytes } from "@rookery/storage/internal";
 export { askPeers } from "./ask-peers.ts";
 export { SERVER_USER } from "./audit/audit.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";

@@ -1,7 +1,8 @@
 /** What the `rookery` command needs beyond the public interface. It may change in any release. */
+
+export { addressesOf, addressText } from "./addresses.ts";
 export { connectOptionsOf } from "./client-configuration.ts";
 export { COMMANDS } from "./commands/index.ts";
-export { addressesOf, addressText, ask, whyNotServing } from "./four-letter.ts";
 export { Output } from "./output.ts";
 export { ofSrvr } from "./server-stats.ts";
 export { Shell } from "./shell.ts";

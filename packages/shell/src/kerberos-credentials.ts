@@ -1,4 +1,5 @@
 /** Kerberos for the shell and the takeover: which service to ask for, and where the tickets come from. */
+
 import { lookup, lookupService } from "node:dns/promises";
 import type { KerberosCredentials } from "@rookery/client";
 import {
@@ -9,6 +10,7 @@ import {
   Keytab,
   realmOfHost,
 } from "@rookery/credentials/internal";
+import { loadKerberos } from "@rookery/protocol/internal";
 
 /** The principals of servers, by a host name or address that does not reveal them. */
 export type KnownPrincipals = ReadonlyMap<string, string>;
@@ -27,7 +29,7 @@ export async function kerberosCredentials(
   const named = properties.get("server.principal");
   const service = properties.get("sasl.client.username") ?? "zookeeper";
   // The system's library also reads ticket caches that are no files.
-  if (login.keytab === undefined && login.ticketCache === undefined && (await hasKerberosPackage())) {
+  if (login.keytab === undefined && login.ticketCache === undefined && (await loadKerberos().catch(() => false))) {
     const [name = service, host] = named?.replace(/@.*/, "").split("/") ?? [];
     return { mechanism: "GSSAPI", principal, service: name, host };
   }
@@ -71,13 +73,4 @@ async function canonical(host: string): Promise<string> {
   } catch {
     return host;
   }
-}
-
-function hasKerberosPackage(): Promise<boolean> {
-  // The package need not be installed, so its types are not here.
-  const name: string = "kerberos";
-  return import(/* webpackIgnore: true */ /* @vite-ignore */ name).then(
-    () => true,
-    () => false,
-  );
 }

@@ -3,8 +3,9 @@
  * names.
  */
 import { type Client, type ConnectOptions, connect, isCoordinationError, type SessionState } from "@rookery/client";
+import { whyNotServing } from "@rookery/protocol/internal";
+import { addressesOf, addressText } from "./addresses.ts";
 import { Failure } from "./failure.ts";
-import { addressesOf, addressText, whyNotServing } from "./four-letter.ts";
 
 export interface LinkOptions {
   readonly servers: string;

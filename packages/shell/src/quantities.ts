@@ -1,16 +1,6 @@
 /** Sizes, ages and patterns as people type them. */
 import { Failure } from "./failure.ts";
 
-const UNITS = ["B", "kB", "MB", "GB", "TB"];
-
-/** Writes a size, such as `512 B` or `1.5 kB`. A kB has 1024 bytes. */
-export function byteText(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  for (; value >= 1000 && unit < UNITS.length - 1; unit++) value /= 1024;
-  return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${UNITS[unit]}`;
-}
-
 /** Reads a condition for sizes, such as `+10k`, `-1M` or `0`. */
 export function sizeTest(text: string): (bytes: number) => boolean {
   const { sign, number, unit } = /^(?<sign>[+-]?)(?<number>\d+)(?<unit>[kmg]?)b?$/i.exec(text)?.groups ?? {};

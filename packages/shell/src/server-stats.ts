@@ -1,5 +1,5 @@
 /** The statistics that a server gives about itself, by `mntr` or, if that is not allowed, by `srvr`. */
-import { type Address, type AskOptions, ask } from "./four-letter.ts";
+import { type Address, type AskOptions, ask } from "@rookery/protocol/internal";
 
 export interface ServerStats {
   readonly mode: string;

@@ -1,4 +1,5 @@
 /** Formats numbers and times for people. The tooltip has the exact value. */
+export { sizeText as bytes } from "@rookery/protocol/internal/size-text";
 
 /** A duration, such as "12 s", "3 min" or "2 days". */
 export function span(ms: number): string {
@@ -35,19 +36,6 @@ export function count(value: number): string {
 /** A number with its noun. `one` is the noun's singular. */
 export function counted(value: number, one: string, several: string): string {
   return `${count(value)} ${value === 1 ? one : several}`;
-}
-
-/** Powers of 1024, as in the settings: a limit of `512m` is shown as 512 MiB. */
-const UNITS = ["bytes", "KiB", "MiB", "GiB", "TiB", "PiB"] as const;
-
-export function bytes(value: number): string {
-  let unit = 0;
-  let left = value;
-  while (left >= 999.5 && unit < UNITS.length - 1) {
-    left /= 1024;
-    unit++;
-  }
-  return `${unit === 0 || left >= 99.5 ? Math.round(left) : Number(left.toPrecision(2))} ${left === 1 && unit === 0 ? "byte" : UNITS[unit]}`;
 }
 
 /** Milliseconds, rounded to their first significant digits. */

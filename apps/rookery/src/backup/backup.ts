@@ -1,16 +1,18 @@
 /** `rookery backup`: writes a backup to a file, to a backup directory, or to standard output. */
+
 import { createWriteStream, fstatSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { BackupDirectory, backUp, type Run, type Verified } from "@rookery/backup";
 import { Check, checked, compressed, zxidText } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import { isServed } from "./control.ts";
 import { recordAttempt, recordBackup } from "./last-backup.ts";
 import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";
 import { writeNewFile } from "./new-file.ts";
 import { othersNote } from "./other-ensembles.ts";
-import { Progress, sizeText } from "./progress.ts";
+import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { openSource, type Source, type SourceServer } from "./source.ts";
 import { unlessStalled, type Watched } from "./stall.ts";

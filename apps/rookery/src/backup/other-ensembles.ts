@@ -1,6 +1,7 @@
 /** Tells the user of `--keep` about the backups that it never deletes. */
+
 import type { History } from "@rookery/backup";
-import { sizeText } from "./progress.ts";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 
 /** How many ensembles are listed, and how many names of files for each. */
 const LISTED_MAX = 10;

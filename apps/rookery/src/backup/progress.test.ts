@@ -13,8 +13,8 @@ it("a long command writes a line into a log every 30 s, and a short one writes n
   const progress = new Progress("restoring");
   for (let seconds = 1; seconds <= 70; seconds++) {
     nowMs += 1000;
-    progress.add(1e6);
+    progress.add(2 ** 20);
   }
   expect(progress.end()).toBe("70.0 s");
-  expect(written.mock.calls).toEqual([["restoring: 30.0 MB\n"], ["restoring: 60.0 MB\n"]]);
+  expect(written.mock.calls).toEqual([["restoring: 30 MiB\n"], ["restoring: 60 MiB\n"]]);
 });

@@ -1,4 +1,6 @@
 /** The progress of long commands, on standard error. A terminal gets one line that changes. */
+import { sizeText } from "@rookery/protocol/internal/size-text";
+
 const EVERY_MS = 200;
 /** A log, as of a job or an init container, gets a new line this often. Most commands end before the first. */
 const LOGGED_EVERY_MS = 30_000;
@@ -48,12 +50,4 @@ export class Progress {
     if (process.stderr.isTTY && this.#printedAt > 0) process.stderr.write("\r\u001b[K");
     return `${((performance.now() - this.#began) / 1000).toFixed(1)} s`;
   }
-}
-
-export function sizeText(bytes: number): string {
-  const units = ["bytes", "kB", "MB", "GB", "TB"];
-  let unit = 0;
-  let size = bytes;
-  for (; size >= 1000 && unit < units.length - 1; unit++) size /= 1000;
-  return `${unit === 0 ? size : size.toFixed(1)} ${units[unit]}`;
 }

@@ -1,4 +1,5 @@
 /** `rookery restore` and `rookery verify`. */
+
 import { existsSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
@@ -13,6 +14,7 @@ import {
   verify as verifyPart,
 } from "@rookery/backup";
 import { readZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import { STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { KEY_BYTES_MAX } from "@rookery/storage/internal";
@@ -21,7 +23,7 @@ import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./locatio
 import { type Accepted, accept } from "./losses.ts";
 import { fillDirectory } from "./new-directory.ts";
 import { askOthers, lostHostsText, newerWrites, writesOfPredecessor } from "./other-servers.ts";
-import { Progress, sizeText } from "./progress.ts";
+import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 

@@ -7,12 +7,12 @@
 import { readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { writeSnapshot, zxidOf } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory } from "@rookery/storage/internal";
 import { type BackupService, requireCurrentState } from "./control.ts";
 import { writeNewFile } from "./new-file.ts";
-import { sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 
 const DIRECTORY = "snapshots";

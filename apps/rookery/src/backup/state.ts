@@ -2,9 +2,9 @@
 
 import type { Contents } from "@rookery/backup";
 import { describeZnode } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Keys } from "./location.ts";
 import { isWithin } from "./log.ts";
-import { sizeText } from "./progress.ts";
 import { withContents } from "./stored.ts";
 
 export interface StateRequest {

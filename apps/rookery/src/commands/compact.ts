@@ -1,4 +1,5 @@
 /** `rookery compact`: has running servers shrink their state files, one after the other. */
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Command } from "commander";
 import { FAILED, OK } from "../exit-codes.ts";
 import { ADMIN_PORT, type AdminAddress, addUrl } from "./admin-address.ts";
@@ -38,7 +39,7 @@ async function compact(servers: readonly AdminAddress[], flags: ClientFlags): Pr
     try {
       const port = await openAdminPort(server, flags);
       const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await port.send("POST", "compact");
-      process.stdout.write(`${server.url.host}: compacted from ${megabytes(before)} to ${megabytes(after)}\n`);
+      process.stdout.write(`${server.url.host}: compacted from ${sizeText(before)} to ${sizeText(after)}\n`);
     } catch (error) {
       process.stderr.write(`${server.url.host}: not compacted: ${reasonOf(error)}\n`);
       code = FAILED;
@@ -47,10 +48,6 @@ async function compact(servers: readonly AdminAddress[], flags: ClientFlags): Pr
     }
   }
   return code;
-}
-
-function megabytes(bytes: number): string {
-  return `${(bytes / 1e6).toFixed(1)} MB`;
 }
 
 const NOTES = `

@@ -1,9 +1,9 @@
 /** One server of `rookery dev`: a child process, and the server's answers to `srvr`. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { DEV_VARIABLE } from "@rookery/config/internal";
+import { ask } from "@rookery/protocol/internal";
 
 /** The state of the process. */
 export type ProcessState = "running" | "paused" | "stopped";
@@ -51,8 +51,6 @@ export interface LocalServerOptions {
 
 /** How long to wait for an answer, in milliseconds. */
 const ANSWER_MS = 900;
-/** The longest answer that is read. `srvr` answers with some hundred bytes. */
-const ANSWER_BYTES_MAX = 65_536;
 
 const DOWN: Status = { role: "starting", zxid: undefined, connections: undefined };
 
@@ -149,27 +147,11 @@ export class LocalServer {
   }
 }
 
-async function askSrvr(port: number): Promise<Status> {
-  const socket = connect({ port, host: "127.0.0.1" }, () => socket.write("srvr"));
-  let silent = false;
-  const timer = setTimeout(() => {
-    silent = true;
-    socket.destroy();
-  }, ANSWER_MS);
-  let answer = "";
-  try {
-    for await (const chunk of socket) {
-      answer += chunk;
-      if (answer.length > ANSWER_BYTES_MAX) break;
-    }
-  } catch {
-    // The server does not listen yet, or has just exited. The next poll asks again.
-  } finally {
-    clearTimeout(timer);
-    socket.destroy();
-  }
-  if (silent) return { ...DOWN, role: "not answering" };
-  return answer === "" ? DOWN : parseSrvr(answer);
+function askSrvr(port: number): Promise<Status> {
+  // After any other error, the server does not listen yet, or has just exited. The next poll asks again.
+  return ask({ host: "127.0.0.1", port }, "srvr", { timeoutMs: ANSWER_MS }).then(parseSrvr, (error) =>
+    error.code === "ETIMEDOUT" ? { ...DOWN, role: "not answering" } : DOWN,
+  );
 }
 
 /** Reads the answer to `srvr`. A server without a leader says only that it does not serve. */

@@ -1,4 +1,5 @@
 /** Implements the `Host` of `@rookery/takeover`: this server's settings, engine, ports and member. */
+
 import { resolve } from "node:path";
 import { connect } from "@rookery/client";
 import { type SettingKey, toOptions } from "@rookery/config";
@@ -12,9 +13,10 @@ import {
   namesX509,
 } from "@rookery/config/internal";
 import { propertyOf, wordsOf } from "@rookery/config/internal/text";
+import { ask } from "@rookery/protocol/internal";
 import { type OwnPeers, type RunningServer, STATE_TABLES } from "@rookery/server";
 import { DEFAULT_OPTIONS } from "@rookery/server/internal";
-import { addressesOf, ask, connectOptionsOf } from "@rookery/shell/internal";
+import { addressesOf, connectOptionsOf } from "@rookery/shell/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { removeLmdbData } from "@rookery/storage-lmdb/internal";
 import type { Host, Member, Settings } from "@rookery/takeover";

@@ -3,14 +3,15 @@
  * client ports: with `srvr`, which every server answers, `mntr`, which may be refused, and `well` if they do not serve.
  * Servers are asked only while the console is open, and at most once a second.
  */
+import { ask, whyNotServing as askWhyNotServing } from "@rookery/protocol/internal";
 import type { AdminPort, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./event-history.ts";
-import { ask, readMntr, readSrvr, readWell, type SrvrReport } from "./four-letter-words.ts";
+import { problemOf, readMntr, readSrvr, type SrvrReport } from "./four-letter-words.ts";
 import { whyNotServing } from "./refusal.ts";
 
 const POLL_INTERVAL_MS = 1000;
-const ANSWER_TIMEOUT_MS = 1500;
+const DEADLINE = { timeoutMs: 1500 };
 /** Answers older than this many milliseconds are not shown: the visitor waits for new ones. */
 const STALE_AFTER_MS = 4000;
 
@@ -82,7 +83,7 @@ export class Ensemble {
           );
         } catch (error) {
           const silentSince = before.silentSince ?? this.history.lostSince.get(sid) ?? this.nowMs();
-          this.lastAnswers.set(sid, { ...before, role: undefined, problem: (error as Error).message, silentSince });
+          this.lastAnswers.set(sid, { ...before, role: undefined, problem: problemOf(error as Error), silentSince });
         }
       }),
     );
@@ -92,14 +93,16 @@ export class Ensemble {
   private async pollOne(target: Target, before: LastAnswer, moment: MemberSample): Promise<LastAnswer> {
     const { host, port } = target;
     if (port === undefined) return connectedState(target, moment, "its server line names no client port without TLS");
+    const answerTo = (word: string) =>
+      ask({ host, port }, word, DEADLINE).catch((error) => (error.code === "ENODATA" ? "" : Promise.reject(error)));
     // One after the other, since a server counts each of these connections in its connection count.
-    const srvr = await ask(host, port, "srvr", ANSWER_TIMEOUT_MS);
-    const mntr = await ask(host, port, "mntr", ANSWER_TIMEOUT_MS);
+    const srvr = await answerTo("srvr");
+    const mntr = await answerTo("mntr");
     const parsed = readSrvr(srvr);
     const totals = readMntr(mntr);
     if (parsed === undefined) {
       if (srvr === "") return connectedState(target, moment, "it closes the connection without an answer");
-      const problem = await ask(host, port, "well", ANSWER_TIMEOUT_MS).then(readWell, () => undefined);
+      const problem = await askWhyNotServing({ host, port }, DEADLINE);
       // Its earlier metrics may be those of another process.
       return { role: "no leader", problem, figures: undefined, silentSince: undefined, totals };
     }

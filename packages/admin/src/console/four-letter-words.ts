@@ -1,34 +1,11 @@
-/** Asks a server with four-letter words at its client port, and reads the answers. */
-import { connect } from "node:net";
+/** Reads a server's answers to four-letter words. */
 
-const ANSWER_BYTES_MAX = 1 << 20;
-
-/** Resolves with the answer. Rejects with an error whose message explains why there is none. */
-export function ask(host: string, port: number, word: string, timeoutMs: number): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port });
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    const fail = (message: string) => {
-      socket.destroy();
-      reject(new Error(message));
-    };
-    const timer = setTimeout(() => fail("it does not answer"), timeoutMs);
-    socket.on("connect", () => socket.write(word));
-    socket.on("data", (chunk: Buffer) => {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes > ANSWER_BYTES_MAX) fail("its answer is too long");
-    });
-    socket.on("error", (error: NodeJS.ErrnoException) => fail(WORDS[error.code ?? ""] ?? error.message));
-    socket.on("close", () => {
-      clearTimeout(timer);
-      resolve(Buffer.concat(chunks).toString("utf8"));
-    });
-  });
+/** Why a server has not answered. */
+export function problemOf({ code = "", message }: NodeJS.ErrnoException): string {
+  return PROBLEMS[code] ?? message;
 }
 
-const WORDS: Readonly<Record<string, string>> = {
+const PROBLEMS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "nothing listens at its port",
   ECONNRESET: "it closes the connection",
   EHOSTUNREACH: "there is no way to its machine",
@@ -75,10 +52,4 @@ export function readMntr(text: string): ReadonlyMap<string, number> | undefined 
     if (value !== "" && !Number.isNaN(Number(value))) values.set(name.slice(3), Number(value));
   }
   return values;
-}
-
-/** Why the server does not serve. Undefined if it does by now, or is of a release that does not know the word. */
-export function readWell(text: string): string | undefined {
-  const why = text.trim();
-  return why === "" || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
 }

@@ -1,6 +1,6 @@
 /** Samples the member once a second, so that a page can show what happened before it was opened. */
 import type { AdminPort } from "@rookery/server";
-import { anonymousBytes } from "@rookery/server/internal";
+import { anonymousBytes } from "@rookery/storage/internal";
 import { DiskTrend } from "./disk-trend.ts";
 import { History } from "./event-history.ts";
 import { LoopDelay } from "./loop-delay.ts";

@@ -2,8 +2,9 @@
  * Parses the values of the page's requests from a query or a JSON body. Each value is validated here, so handlers see
  * only valid ones.
  */
+
+import { pathProblem } from "@rookery/protocol/internal";
 import type { SeenZnode } from "@rookery/server";
-import { pathProblem } from "@rookery/server/internal";
 import type { AclEntry, Bytes } from "./api.ts";
 import { Refused } from "./refusal.ts";
 

@@ -3,7 +3,7 @@
  * of Java's library, since dashboards for ZooKeeper show those.
  */
 import { getHeapStatistics } from "node:v8";
-import { anonymousBytes } from "@rookery/server/internal";
+import { anonymousBytes } from "@rookery/storage/internal";
 
 export interface Sample {
   readonly name: string;

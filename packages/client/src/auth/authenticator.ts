@@ -1,5 +1,5 @@
 /** SASL authentication on one connection, whatever the mechanism. */
-import { GssapiClient, type KerberosPackage } from "@rookery/protocol/internal";
+import { GssapiClient, loadKerberos } from "@rookery/protocol/internal";
 import { answerChallenge, type DigestMd5Credentials } from "./sasl.ts";
 
 /** Kerberos authentication, by default with the npm package `kerberos`. */
@@ -116,23 +116,4 @@ class KerberosAuthenticator implements Authenticator {
 
   /** Nothing to check: by decrypting the ticket, the server has proven its identity. */
   verify(): void {}
-}
-
-/**
- * Loads the package only when it is needed. Few programs need it, and it has to be compiled on their machines. Bundlers
- * must leave this import to Node, which looks for the package beside the bundle.
- */
-async function loadKerberos(): Promise<KerberosPackage> {
-  const name: string = "kerberos";
-  try {
-    const loaded = (await import(/* webpackIgnore: true */ /* @vite-ignore */ name)) as {
-      readonly default?: KerberosPackage;
-    } & KerberosPackage;
-    return loaded.default ?? loaded;
-  } catch (error) {
-    const reason = (error as Error).message.split("\n")[0];
-    throw new Error(
-      `it needs the npm package kerberos, which needs libkrb5: apt-get install libkrb5-dev, then npm install kerberos (${reason})`,
-    );
-  }
 }

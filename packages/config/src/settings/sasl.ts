@@ -1,5 +1,5 @@
 /** SASL authentication, of clients and among servers, and the schemes that ACLs can name. */
-import { validateKerberosRules } from "@rookery/server/internal";
+import { validateKerberosRules } from "@rookery/credentials";
 import * as z from "zod";
 import { exactTrueOrFalse, kind, trueOrFalse } from "./kinds.ts";
 import { setting } from "./setting.ts";

@@ -3,7 +3,7 @@
  * zoo.cfg. Source: bin/zkEnv.sh and bin/zkServer.sh of ZooKeeper, and Kafka's zookeeper-server-start.sh.
  */
 import { resolve } from "node:path";
-import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
+import { KERBEROS_PROPERTIES } from "@rookery/credentials/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
 import { cleanValue, isRemoved, misspeltProtection, unknownKey } from "../keys.ts";
 import { isProtective, PROTECTIVE_KEYS } from "../protections.ts";

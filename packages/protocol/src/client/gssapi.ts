@@ -1,7 +1,4 @@
-/**
- * The client's side of SASL GSSAPI (RFC 4752). It uses the npm package `kerberos`, which the caller
- * hands in, so that nothing here depends on that package.
- */
+/** The client's side of SASL GSSAPI (RFC 4752), on the optional npm package `kerberos`. */
 
 /** The part of `kerberos` that is used here. All texts are base64. */
 export interface KerberosPackage {
@@ -13,6 +10,21 @@ export interface KerberosContext {
   step(challenge: string): Promise<string | null>;
   unwrap(challenge: string): Promise<string | null>;
   wrap(challenge: string, options: { readonly user: string }): Promise<string | null>;
+}
+
+/**
+ * Loads the package when it is needed: few programs need it, and it has to be compiled on their machines. Bundlers must
+ * leave this import to Node, which looks for the package beside the bundle.
+ *
+ * @param specifier - The package's name, or the URL of its main file.
+ */
+export async function loadKerberos(specifier = "kerberos"): Promise<KerberosPackage> {
+  const loaded = await import(/* webpackIgnore: true */ /* @vite-ignore */ specifier).catch((error: Error) => {
+    throw new Error(
+      `it needs the npm package kerberos, which needs libkrb5: apt-get install libkrb5-dev, then npm install kerberos (${error.message.split("\n")[0]})`,
+    );
+  });
+  return loaded.default ?? loaded;
 }
 
 /** One authentication exchange, from the first token to the last. Rejects with the message of the Kerberos library. */

@@ -2,6 +2,7 @@
  * Diagnoses a server that does not serve although its ensemble has a leader. `no-leader.ts` has the other cases.
  * **Invariant**: no remedy here discards data. A recovery would replace an ensemble that works.
  */
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Diagnosis, Remedy } from "./remedy.ts";
 
 /** How far a server is with the leader's snapshot. `bytes` is the size of the leader's state on its disk. */
@@ -85,8 +86,4 @@ function progressText({ applied, committed, snapshot }: Progress): string {
         ? "It has not begun to synchronise, which needs a write to its disk."
         : `It has applied ${applied} of ${Math.max(applied, committed)} committed log entries.`;
   }
-}
-
-function sizeText(bytes: number): string {
-  return `${(bytes / 1e6).toFixed(1)} MB`;
 }

@@ -91,7 +91,10 @@ describe("a server that catches up", () => {
       return beforeReplace();
     };
     await cluster.untilAllServe();
-    const received = texts.map((text) => Number(/received ([\d.]+) MB of the leader's snapshot/.exec(text)?.[1]));
+    const received = texts.map((text) => {
+      const [, size, unit = ""] = /received ([\d.]+) (B|KiB|MiB) of the leader's snapshot/.exec(text) ?? [];
+      return (Number(size) * 1024 ** ["B", "KiB", "MiB"].indexOf(unit)) / 1e6;
+    });
     expect(received).toEqual(received.toSorted((a, b) => a - b));
     expect(received[0]).toBeLessThan(3);
     expect(received.at(-1)).toBeGreaterThan(4);
@@ -120,7 +123,7 @@ describe("a server that catches up", () => {
     engine.install = async (position) => Object.assign(await install(position), { put });
     await cluster.restart(sid);
     await cluster.advance(LOGGED_MS);
-    expect(well(cluster, sid)).toMatch(/is the leader\..* snapshot of [\d.]+ MB does not fit on its disk/);
+    expect(well(cluster, sid)).toMatch(/is the leader\..* snapshot of [\d.]+ [KM]iB does not fit on its disk/);
   });
 
   it("names the leader while its disk hangs, and it cannot accept the leader's epoch", async () => {

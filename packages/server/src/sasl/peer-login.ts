@@ -17,7 +17,7 @@ import { GssapiClient } from "@rookery/protocol/internal";
 import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type Logger, SILENT } from "../logger.ts";
 import { InterruptedError } from "../secure/handshake-error.ts";
-import { loadKerberos } from "./kerberos-package.ts";
+import { systemKerberos } from "./kerberos-package.ts";
 import { exchanges, openKeytab, type SaslSecrets, SaslSetupError, watchForRc4 } from "./login.ts";
 import { frameOf, KIND, SaslWire } from "./login-wire.ts";
 
@@ -220,7 +220,7 @@ export async function kerberosOf(
   const { principal, keytab: path, ticketCache = env.KRB5CCNAME, krb5Conf = env.KRB5_CONFIG } = credentials;
   // Without a private cache, tickets that another program has obtained would take precedence over the keytab.
   const cache = path === undefined ? ticketCache : "MEMORY:rookery";
-  const system = await loadKerberos({ KRB5_CLIENT_KTNAME: path, KRB5CCNAME: cache, KRB5_CONFIG: krb5Conf });
+  const system = await systemKerberos({ KRB5_CLIENT_KTNAME: path, KRB5CCNAME: cache, KRB5_CONFIG: krb5Conf });
   if (system !== undefined)
     return { begin: (service) => GssapiClient.begin(system, service.replace("/", "@"), principal) };
   const keytab = path === undefined ? undefined : openKeytab(path, principal);

@@ -1,5 +1,5 @@
 /** Several real servers in this process. They elect a leader and replicate, and each one has a gate of its own. */
-import { connect } from "node:net";
+import { ask } from "@rookery/protocol/internal";
 import type { Logger } from "../logger.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import { type CheckedOptions, checkCount, checkOptions, type TestServerOptions } from "./options.ts";
@@ -162,17 +162,7 @@ class LocalEnsemble implements TestEnsemble {
 }
 
 /** Asks the server with `srvr`, the four-letter word that is never refused. */
-function isLeading({ innerPort }: LocalServer): Promise<boolean> {
-  if (innerPort === undefined) return Promise.resolve(false);
-  return new Promise((resolve) => {
-    let answer = "";
-    const socket = connect({ port: innerPort, host: HOST });
-    socket.setEncoding("utf8");
-    socket.on("data", (text: string) => {
-      answer += text;
-    });
-    socket.on("error", () => {});
-    socket.on("close", () => resolve(answer.includes("\nMode: leader\n")));
-    socket.write("srvr");
-  });
+async function isLeading({ innerPort: port }: LocalServer): Promise<boolean> {
+  const answer = port === undefined ? "" : await ask({ host: HOST, port }, "srvr", { timeoutMs: 5000 }).catch(() => "");
+  return answer.includes("\nMode: leader\n");
 }

@@ -1,8 +1,9 @@
 /** Commands for whole subtrees, also between clusters and files: cp, diff. */
+
 import type { Acl, Client } from "@rookery/client";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Command, Run } from "../command.ts";
 import { Failure, failureOf } from "../failure.ts";
-import { byteText } from "../quantities.ts";
 import { sameQuota } from "../quota.ts";
 import { copyRootAcl } from "../root-acl.ts";
 import {
@@ -147,7 +148,7 @@ async function check(path: string, { signal, progress }: Run): Promise<void> {
 }
 
 function summary({ created, changed, deleted, same, ephemerals, others, failed, bytes }: Counts): string {
-  const parts = [`${created} created`, `${changed} changed`, `${deleted} deleted`, `${same} the same`, byteText(bytes)];
+  const parts = [`${created} created`, `${changed} changed`, `${deleted} deleted`, `${same} the same`, sizeText(bytes)];
   if (ephemerals > 0) parts.push(leftOut(ephemerals));
   if (others > 0) parts.push(`${others} only at the target`);
   if (failed > 0) parts.push(`${failed} failed`);

@@ -1,8 +1,10 @@
 /** Commands that look through a subtree: tree, find, grep, du. They hold only a window of it in memory. */
+
 import type { Stat } from "@rookery/client";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Command, Run } from "../command.ts";
 import { Failure } from "../failure.ts";
-import { byteText, durationMs, globPattern, sizeTest } from "../quantities.ts";
+import { durationMs, globPattern, sizeTest } from "../quantities.ts";
 import { hex, statJson } from "../stat-text.ts";
 import { again, childrenOf, isBelow, unlessGone, type Visit, type Walked, walk, walkStats } from "../walk.ts";
 import { checkPath } from "./paths.ts";
@@ -39,7 +41,7 @@ export const tree: Command = {
       const branch = level === 0 ? "" : `${lines.join("")}${(left[level - 1] as number) > 0 ? "├── " : "└── "}`;
       const name = level === 0 ? at : at.slice(at.lastIndexOf("/") + 1);
       const { stat, isRefused } = value;
-      const size = options.has("s") ? colours.dim(`  ${byteText(stat.dataLength)}`) : "";
+      const size = options.has("s") ? colours.dim(`  ${sizeText(stat.dataLength)}`) : "";
       const hidden =
         value.children.length === 0 && stat.numChildren > 0
           ? colours.dim(`  (${stat.numChildren} below${isRefused === true ? ", not for us to see" : ""})`)
@@ -148,7 +150,7 @@ function foundText({ options, output }: Run, { path, value: { stat } }: Visit<Wa
   const shown = output.part(path);
   if (!options.has("l")) return shown;
   const owner = stat.ephemeralOwner === 0n ? "-" : hex(stat.ephemeralOwner);
-  return `${byteText(stat.dataLength).padStart(8)}  ${timeText(stat)}  ${owner.padEnd(18)}  ${shown}`;
+  return `${sizeText(stat.dataLength).padStart(8)}  ${timeText(stat)}  ${owner.padEnd(18)}  ${shown}`;
 }
 
 function timeText({ mtimeMs }: Stat): string {
@@ -252,7 +254,7 @@ export const du: Command = {
     }
     while (open.length > 0) close();
     for (const each of largest.sorted()) {
-      const text = `${byteText(each.bytes).padStart(8)} ${String(each.znodes).padStart(9)} znodes  ${output.part(each.path)}`;
+      const text = `${sizeText(each.bytes).padStart(8)} ${String(each.znodes).padStart(9)} znodes  ${output.part(each.path)}`;
       await item(each, text);
     }
     return { path: root, znodes: seen };

@@ -1,9 +1,12 @@
 /** Commands that go on until Ctrl+C: watch, top. */
+
 import type { WatchEvent } from "@rookery/client";
+import type { Address } from "@rookery/protocol/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
+import { addressesOf, addressText } from "../addresses.ts";
 import type { Command, Run } from "../command.ts";
 import { Failure } from "../failure.ts";
-import { type Address, addressesOf, addressText } from "../four-letter.ts";
-import { byteText, durationMs } from "../quantities.ts";
+import { durationMs } from "../quantities.ts";
 import { type ServerStats, statsOf } from "../server-stats.ts";
 import { checkPath } from "./paths.ts";
 
@@ -154,7 +157,7 @@ function rowOf({ address, atMs, stats, problem }: Sample, before: Sample | undef
     connections,
     znodes,
     watches ?? "-",
-    dataBytes === undefined ? "-" : byteText(dataBytes),
+    dataBytes === undefined ? "-" : sizeText(dataBytes),
   ]);
   return { json: { server, requestsPerSecond: perSecond, ...stats }, text };
 }

@@ -2,12 +2,14 @@
  * Preflight checks: whether the vote of this host's server can be taken. They change nothing. Each blocking finding
  * names its remedy.
  */
+
 import { existsSync } from "node:fs";
 import { access, constants, stat, statfs } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError } from "@rookery/client";
 import { JuteReader } from "@rookery/protocol/client";
 import { acls } from "@rookery/protocol/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree/internal";
 import { LogTail, zooKeeperFiles } from "@rookery/zookeeper-files/internal";
@@ -174,7 +176,6 @@ async function checkDiskSpace(settings: Settings, { znodes }: Srvr, hasCopy: boo
   // The state takes about twice a snapshot. The rollback needs one more snapshot, and ZooKeeper writes another when it
   // starts.
   const needed = ENGINE_BYTES + (hasCopy ? 2 : 4) * Math.max(snapshotBytes, znodes * ZNODE_BYTES);
-  const gigabytes = (bytes: number) => (bytes / 1e9).toFixed(1);
   const { dataDir, dataLogDir = dataDir } = settings;
   for (const [directory, bytes] of [
     [dataLogDir, ENGINE_BYTES],
@@ -183,10 +184,10 @@ async function checkDiskSpace(settings: Settings, { znodes }: Srvr, hasCopy: boo
     const { bavail, bsize } = await statfs(directory);
     if (bavail * bsize < bytes)
       return stop(
-        `${directory} has ${gigabytes(bavail * bsize)} GB of free disk space, and ${gigabytes(bytes)} GB are needed. Free some`,
+        `${directory} has ${sizeText(bavail * bsize)} of free disk space, and ${sizeText(bytes)} are needed. Free some`,
       );
   }
-  return ok(`there is enough disk space for Rookery's data and for a rollback: ${gigabytes(needed)} GB`);
+  return ok(`there is enough disk space for Rookery's data and for a rollback: ${sizeText(needed)}`);
 }
 
 function checkFlushes({ flushes }: Settings, found: OldProcess | undefined): Finding {

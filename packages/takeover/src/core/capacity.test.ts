@@ -32,7 +32,7 @@ describe("ZooKeeper's load beside Rookery's limits", () => {
 
   it.each([
     { limit: "connectionsMax", line: /^stop .* 900 connections, and the limit of open files allows 899/ },
-    { limit: "watchBytesMax", line: /^stop .* 1,500 watches, about 1,500 MiB, and watchBytesMax/ },
+    { limit: "watchBytesMax", line: /^stop .* 1,500 watches, about 1\.5 GiB, and watchBytesMax/ },
     { limit: "frameBytesMax", line: /^stop \/data has 1,000 bytes, and Rookery's jute.maxbuffer is 999/ },
   ] as const)("the capacity check fails if $limit is one too low", ({ limit, line }) => {
     expect(linesOf(LOAD, LARGEST, { ...LIMITS, [limit]: (LIMITS[limit] as number) - 1 })).toEqual([

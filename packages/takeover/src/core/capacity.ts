@@ -2,6 +2,7 @@
  * Compares ZooKeeper's live load with the limits that Rookery will have on this host. The check assumes that one server
  * is down, and that the others have its clients.
  */
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Finding } from "../control-messages.ts";
 import type { MemberLimits } from "../host.ts";
 import { count } from "./commands.ts";
@@ -23,8 +24,6 @@ export interface Largest {
   readonly data: { readonly path: string; readonly bytes: number };
   readonly list: { readonly path: string; readonly bytes: number };
 }
-
-const MIB = 2 ** 20;
 
 /** @param largest - Undefined if the tree was not read. */
 export function compareLoad(load: LiveLoad, largest: Largest | undefined, limits: MemberLimits): readonly Finding[] {
@@ -50,7 +49,7 @@ export function compareLoad(load: LiveLoad, largest: Largest | undefined, limits
   else if (watchBytes > limits.watchBytesMax)
     add(
       "stop",
-      `${when}a server gets up to ${watchesText(watches)}, about ${mebibytes(watchBytes)}, and watchBytesMax is ${mebibytes(limits.watchBytesMax)}. ` +
+      `${when}a server gets up to ${watchesText(watches)}, about ${sizeText(watchBytes)}, and watchBytesMax is ${sizeText(limits.watchBytesMax)}. ` +
         "Give Rookery more memory, or raise the setting",
     );
 
@@ -68,7 +67,7 @@ export function compareLoad(load: LiveLoad, largest: Largest | undefined, limits
   if (replyBytes > limits.longReplyBytesMax)
     add(
       "note",
-      `${reply} has ${mebibytes(replyBytes)}, and longReplyBytesMax is ${mebibytes(limits.longReplyBytesMax)}. ` +
+      `${reply} has ${sizeText(replyBytes)}, and longReplyBytesMax is ${sizeText(limits.longReplyBytesMax)}. ` +
         "Other large reads wait while it is sent. Give Rookery more memory, or raise the setting",
     );
 
@@ -92,8 +91,4 @@ function shareOf(each: readonly number[], servers: number): number | undefined {
 
 function watchesText(watches: number): string {
   return `${watches.toLocaleString("en")} ${watches === 1 ? "watch" : "watches"}`;
-}
-
-function mebibytes(bytes: number): string {
-  return `${Math.ceil(bytes / MIB).toLocaleString("en")} MiB`;
 }

@@ -1,13 +1,15 @@
 /** Lets a real ZooKeeper load a copy of a snapshot, as a standalone server, and reports what it holds then. */
+
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { constants, createReadStream } from "node:fs";
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { type AddressInfo, connect as connectSocket, createServer } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
 import { basename, join } from "node:path";
 import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@rookery/client";
+import { ask } from "@rookery/protocol/internal";
 import { startProgram } from "@rookery/server/internal";
 import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files/internal";
 import type { Launch } from "../agent/stage-file.ts";
@@ -88,7 +90,8 @@ export async function testLoad(
     await rename(join(directory, "zoo.draft"), join(directory, "zoo.cfg"));
     server = runner.start(directory);
     for (const endMs = performance.now() + LOAD_MS; ; await sleep(POLL_MS, undefined, { signal })) {
-      const [, count] = /^Node count: (\d+)$/m.exec(await askSrvr(plain)) ?? [];
+      const srvr = await ask(plain, "srvr", { timeoutMs: ANSWER_MS }).catch(() => "");
+      const [, count] = /^Node count: (\d+)$/m.exec(srvr) ?? [];
       if (count !== undefined) {
         const digest = await digestAt(plain, directory, signal);
         await client?.write((secure ?? plain).port).catch((error) => {
@@ -168,19 +171,6 @@ async function digestAt(endpoint: HostPort, dataDir: string, stop: AbortSignal):
     for await (const transaction of readLog(createReadStream(path), path)) return fromZooKeeper(transaction).digest;
   }
   throw refusal("In the test load, ZooKeeper opened a session and did not log it.");
-}
-
-/** Empty if no server answers. */
-function askSrvr(endpoint: HostPort): Promise<string> {
-  return new Promise((resolve) => {
-    let text = "";
-    const socket = connectSocket({ ...endpoint, timeout: ANSWER_MS }, () => socket.write("srvr"));
-    socket.on("timeout", () => socket.destroy()).on("error", () => {});
-    socket.on("close", () => resolve(text));
-    socket.on("data", (bytes) => {
-      text = `${text}${bytes}`.slice(0, OUTPUT_CHARS_MAX);
-    });
-  });
 }
 
 async function freeEndpoint(host: string): Promise<HostPort> {

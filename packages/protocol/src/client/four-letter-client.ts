@@ -1,4 +1,4 @@
-/** Asks a server one of ZooKeeper's four-letter words. */
+/** Sends one of ZooKeeper's four-letter words to a client port, and reads the answer. */
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 
@@ -14,26 +14,11 @@ export interface AskOptions {
 }
 
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
-const DEFAULT_PORT = 2181;
 
-/** The servers of a connect string, without its chroot. */
-export function addressesOf(servers: string): readonly Address[] {
-  return servers
-    .replace(/\/.*$/s, "")
-    .split(",")
-    .map((text) => text.trim())
-    .filter((text) => text !== "")
-    .map((text) => {
-      const { six, name, port } = /^(?:\[(?<six>[^\]]+)\]|(?<name>[^:]+))(?::(?<port>\d+))?$/.exec(text)?.groups ?? {};
-      return { host: six ?? name ?? text, port: port === undefined ? DEFAULT_PORT : Number(port) };
-    });
-}
-
-export function addressText({ host, port }: Address): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
-/** Rejects if no answer comes in time. */
+/**
+ * Rejects with the socket's error, with the code `ETIMEDOUT` if the answer is not complete in time, and with `ENODATA`
+ * if the server closes the connection without one.
+ */
 export function ask({ host, port }: Address, word: string, { timeoutMs, tls, signal }: AskOptions): Promise<string> {
   return new Promise((resolve, reject) => {
     const parts: Buffer[] = [];
@@ -42,20 +27,24 @@ export function ask({ host, port }: Address, word: string, { timeoutMs, tls, sig
     const servername = isIP(host) === 0 ? host : "";
     const socket: Socket =
       tls === undefined ? connectPlain({ host, port }) : connectTls({ servername, ...tls, host, port });
-    const timer = setTimeout(() => socket.destroy(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
-    const abort = () => socket.destroy(new Error("stopped"));
+    const fail = (code: string, message: string) => {
+      socket.destroy();
+      reject(Object.assign(new Error(message), { code }));
+    };
+    const timer = setTimeout(() => fail("ETIMEDOUT", `no answer within ${timeoutMs} ms`), timeoutMs);
+    const abort = () => fail("ABORT_ERR", "stopped");
     signal?.addEventListener("abort", abort);
     socket.on(tls === undefined ? "connect" : "secureConnect", () => socket.write(word));
     socket.on("data", (part) => {
       parts.push(part);
       bytes += part.length;
-      if (bytes > ANSWER_BYTES_MAX) socket.destroy(new Error("the answer is too long"));
+      if (bytes > ANSWER_BYTES_MAX) fail("EMSGSIZE", "the answer is too long");
     });
     socket.on("error", reject);
     socket.on("close", () => {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
-      if (bytes === 0) reject(new Error("the server closed the connection without an answer"));
+      if (bytes === 0) fail("ENODATA", "the server closed the connection without an answer");
       else resolve(Buffer.concat(parts).toString());
     });
   });
@@ -66,11 +55,7 @@ export function ask({ host, port }: Address, word: string, { timeoutMs, tls, sig
  * does not know the word, like ZooKeeper and earlier releases.
  */
 export async function whyNotServing(address: Address, options: AskOptions): Promise<string | undefined> {
-  try {
-    const why = (await ask(address, "well", options)).trim();
-    // The reason is one line of text. A port for TLS or HTTP answers something else.
-    return !/^\P{C}+$/u.test(why) || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
-  } catch {
-    return undefined;
-  }
+  const why = (await ask(address, "well", options).catch(() => "")).trim();
+  // The reason is one line of text. A port for TLS or HTTP answers something else.
+  return !/^\P{C}+$/u.test(why) || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
 }
