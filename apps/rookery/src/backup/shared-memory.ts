@@ -5,7 +5,7 @@
  */
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import { anonymousBytes, type GroupMemory, groupGauge } from "@rookery/storage/internal";
-import { Refusal } from "./refusal.ts";
+import { Refusal } from "../stored-data/refusal.ts";
 
 /** For the kernel's own needs, and for what both processes allocate until the command has ended. */
 const MARGIN_BYTES = 24 * 2 ** 20;

@@ -4,7 +4,7 @@
  * Servers are asked only while the console is open, and at most once a second.
  */
 import { ask, whyNotServing as askWhyNotServing } from "@rookery/protocol/internal";
-import type { AdminPort, MemberSample } from "@rookery/server";
+import type { AdminApi, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./event-history.ts";
 import { problemOf, readMntr, readSrvr, type SrvrReport } from "./four-letter-words.ts";
@@ -48,7 +48,7 @@ export class Ensemble {
   /**
    * The last known states. If they are old, this waits for new answers, so that stale states are not shown as current.
    */
-  async poll(admin: AdminPort): Promise<readonly ServerState[]> {
+  async poll(admin: AdminApi): Promise<readonly ServerState[]> {
     const targets = targetsOf(admin);
     const nowMs = this.nowMs();
     if (this.asking === undefined && nowMs - this.askedMs >= POLL_INTERVAL_MS) {
@@ -69,7 +69,7 @@ export class Ensemble {
     });
   }
 
-  private async pollAll(admin: AdminPort, targets: readonly Target[]): Promise<void> {
+  private async pollAll(admin: AdminApi, targets: readonly Target[]): Promise<void> {
     const self = admin.server().sid;
     const moment = admin.console.moment();
     await Promise.all(
@@ -155,7 +155,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   "read-only": "read-only",
 };
 
-function targetsOf(admin: AdminPort): readonly Target[] {
+function targetsOf(admin: AdminApi): readonly Target[] {
   const { ensemble, clientPort } = admin.configuration();
   const host = admin.console.clientAddress?.host ?? "127.0.0.1";
   const self = admin.server().sid;
@@ -194,7 +194,7 @@ function connectedState({ sid, voter }: Target, { missing, leader }: MemberSampl
   return { ...NOTHING, role, problem: `${problem}, so its metrics are missing` };
 }
 
-function ownState(admin: AdminPort, before: LastAnswer, nowMs: number): LastAnswer {
+function ownState(admin: AdminApi, before: LastAnswer, nowMs: number): LastAnswer {
   const facts = admin.server();
   const moment = admin.console.moment();
   const totals = new Map([
