@@ -7,11 +7,11 @@
 import { readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { writeSnapshot, zxidOf } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory } from "@rookery/storage/internal";
 import { writeNewFile } from "../stored-data/new-file.ts";
-import { sizeText } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { type BackupService, requireCurrentState } from "./control.ts";
 
