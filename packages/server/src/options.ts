@@ -81,13 +81,18 @@ export interface EnsembleOptions {
   readonly leaderServes: boolean;
   /** The operator vouches that this server may vote though its disk is empty: there was an `initialize` marker. */
   readonly vouched: boolean;
-  /** Whether empty disks may bootstrap an ensemble without being vouched for. Default: true. zookeeper.db.autocreate */
+  /** Whether empty disks may bootstrap an ensemble without a permit, unless `autoJoin` is set. Default: true. zookeeper.db.autocreate */
   readonly autocreate?: boolean;
   /**
-   * The only ensemble that this server joins, as 16 lower-case hexadecimal digits. The server then bootstraps none, and
-   * stops for no other. zoo.cfg: clusterId
+   * The only ensemble that this server joins, as 16 lower-case hexadecimal digits. The server then bootstraps none.
+   * zoo.cfg: clusterId
    */
   readonly clusterId?: string | undefined;
+  /**
+   * The program stores each reconfig where `members` come from, so that the next start has the new ones. Otherwise a
+   * reconfig must keep `members` a quorum, unless `autocreate` is false or `clusterId` is set.
+   */
+  readonly rewritesLines?: boolean | undefined;
   /**
    * A host whose peer port leads to any running server, such as a Kubernetes service. A server that has just started
    * and finds no leader announces its address there, so that stale DNS answers do not delay the election. zoo.cfg:

@@ -39,8 +39,8 @@ export const ENSEMBLE = {
     to: "ensemble.autocreate",
     fallback: `${ENSEMBLE_DEFAULTS.autocreate}`,
     help:
-      "Whether empty servers bootstrap a new ensemble by themselves. If false, that takes `rookery bootstrap`, or an empty file " +
-      "initialize in each dataDir. Set it to false for an ensemble that may outgrow its server.N lines.",
+      "Whether empty servers bootstrap a new ensemble by themselves. If false, and always with autoJoin, that takes `rookery bootstrap`, " +
+      "or an empty file initialize in each dataDir.",
   }),
   clusterId: setting(kind(CLUSTER_ID, "16 hexadecimal digits, as the admin command cluster shows them", "id"), {
     group: "Ensemble",

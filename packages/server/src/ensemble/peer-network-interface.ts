@@ -12,16 +12,12 @@ export const FOREIGN = "a server line or a data directory is another ensemble's"
 /** What a server reports of its ensemble in a handshake. */
 export type Introduction = Pick<
   Hello,
-  "clusterId" | "members" | "missing" | "serving" | "lineage" | "awaited" | "added" | "ids" | "writes"
+  "clusterId" | "members" | "serving" | "lineage" | "awaited" | "added" | "founding" | "writes"
 >;
 /** The introduction of another server, which may belong to a different ensemble. */
-export type PeerIdentity = Introduction &
-  Pick<Hello, "fromSid"> & {
-    /** It has answered this server's call, at the address that this server has for its id. */
-    readonly isDialled?: boolean;
-  };
-/** The ensemble that supersedes this server's, and the server of it that made contact. */
-export type Older = NonNullable<Ping["rival"]>;
+export type PeerIdentity = Introduction & Pick<Hello, "fromSid"> & Partial<Pick<Hello, "bootId">>;
+/** The recorded replacement of this server's ensemble, and the server of it that made contact. */
+export type Replacement = NonNullable<Ping["rival"]>;
 
 /** The member's checks for peer handshakes. */
 export interface EnsembleGuard {
@@ -35,8 +31,8 @@ export interface EnsembleGuard {
   rejectionReason(other: PeerIdentity, dialled: boolean): string | undefined;
   /** Handles a call from a server of another ensemble. Returns the consequence, as a message for operators. */
   meet(other: PeerIdentity): string;
-  /** Server `from` reports that it stops for an older ensemble. */
-  onStopping(from: number, older: Older): void;
+  /** Server `from` reports that it stops for a recorded replacement. */
+  onStopping(from: number, replacement: Replacement): void;
   /** Another server has refused this one, because a second process has its id. */
   onDuplicate?(): void;
 }
@@ -90,7 +86,7 @@ export interface PeerNetwork {
   /** Closes the connections to a server. Nothing more arrives over them. */
   disconnect?(sid: number, reason: string): void;
   /** Calls {@link EnsembleGuard.onStopping} on all connected servers. */
-  passOn?(older: Older): void;
+  passOn?(replacement: Replacement): void;
   /** Must be set before {@link start}. */
   handlers: PeerHandlers;
   /** Resolves when this member can be reached; rejects with the system's error when it cannot listen. */

@@ -38,36 +38,14 @@ export type Remedy =
   | { readonly action: "checkLines"; readonly servers: readonly number[] }
   /** Make sure that this server can call that one. A connection in the other direction does not show that. */
   | { readonly action: "checkRoute"; readonly server: number }
-  /** Follow the advice of these servers, whose ensemble is the one to keep. */
-  | { readonly action: "askOthers"; readonly servers: readonly number[] }
   /** Give this server a vote in the lines of all servers. */
   | { readonly action: "promote" }
-  /**
-   * Move the data of these servers aside, and start them empty.
-   * `setting`: another ensemble also calls them, so they must start with this `clusterId`.
-   */
-  | { readonly action: "empty"; readonly servers: readonly number[]; readonly loss: Loss; readonly setting?: string }
-  /** Like `empty`, for all servers of an ensemble that serves, at once: a single one would rejoin it. */
-  | { readonly action: "discard"; readonly loss: Loss }
-  /**
-   * Like `empty` for this server, which then joins the ensemble with this cluster id, and so keeps its writes.
-   * `needsSetting`: another ensemble also calls this server, so it must start with `clusterId`.
-   * `along`: the server that has the data of `loss`. It is emptied at the same time, or this one would join it again.
-   */
-  | {
-      readonly action: "rejoin";
-      readonly clusterId: string;
-      readonly loss: Loss | undefined;
-      readonly needsSetting?: true;
-      readonly along?: number;
-    }
-  /**
-   * Like `rejoin` for a server that has stopped, if that ensemble's lines lead to it.
-   * `isMissed`: that ensemble waits for a voter at this server's address.
-   */
-  | { readonly action: "join"; readonly clusterId: string; readonly isMissed: boolean; readonly loss: Loss | undefined }
-  /** Stop the ensemble `instead`, and start this one with its cluster id in the settings. */
-  | { readonly action: "keep"; readonly clusterId: string; readonly instead: string }
+  /** Empty all servers of the ensemble of `loss` at once, and let them join the ensemble `kept`. */
+  | { readonly action: "discard"; readonly kept: string; readonly loss: Loss }
+  /** Empty this server, and let it join the ensemble `kept`, if that one's lines lead to it. */
+  | { readonly action: "rejoin"; readonly kept: string; readonly loss: Loss | undefined }
+  /** Stop the ensemble `instead` for good, and start the one that it has replaced. */
+  | { readonly action: "undoReplacement"; readonly instead: string }
   /** Remove `clusterId` from the settings, if that ensemble is gone. */
   | { readonly action: "unsetClusterId" }
   /**
@@ -75,7 +53,7 @@ export type Remedy =
    * machine, correct those lines.
    */
   | { readonly action: "stopTwin"; readonly sid: number }
-  /** Like `empty` for this server, whose data is unusable, once the others serve with all acknowledged writes. */
+  /** Empty this server, whose data is unusable, once the others serve with all acknowledged writes. */
   | { readonly action: "replaceDisk" }
   /** Keep what is readable of a standalone server's data, or restore a backup. */
   | { readonly action: "salvage" }
@@ -143,28 +121,20 @@ function instructionOf(remedy: Remedy): string {
         `If nothing arrives, check that this server's line for server ${remedy.server} has that server's address, and that the ` +
         "firewall lets this server connect to it."
       );
-    case "askOthers":
-      return `That ensemble takes precedence: follow what "rookery status" reports for server ${remedy.servers.join(", ")}, unless you choose this one.`;
     case "promote":
       return "Make it a participant, with a weight above 0, in the lines of all servers, and restart them.";
-    case "empty": {
-      const how = remedy.setting === undefined ? "again" : `with clusterId=${remedy.setting}`;
-      return `To keep this ensemble, stop server ${remedy.servers.join(", ")} of ensemble ${remedy.loss.clusterId}, ${EMPTY}, and start it ${how}.${lossText(remedy.loss)}`;
-    }
     case "discard":
-      return `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, ${EMPTY_ALL}, and start them again.${lossText(remedy.loss)}`;
-    case "rejoin": {
-      const how = remedy.needsSetting ? `with clusterId=${remedy.clusterId}` : "again";
-      const steps =
-        remedy.along === undefined
-          ? `stop this server, ${EMPTY}, and start it ${how}`
-          : `stop this server and server ${remedy.along}, ${EMPTY_ALL}, and start them ${how}`;
-      return `To keep the writes of ensemble ${remedy.clusterId}, ${steps}.${lossText(remedy.loss)}`;
-    }
-    case "join":
-      return `${joining(remedy)}${lossText(remedy.loss)}`;
-    case "keep":
-      return `To keep this ensemble and its writes, stop the servers of ensemble ${remedy.instead}, and start with clusterId=${remedy.clusterId}.`;
+      return (
+        `To keep ensemble ${remedy.kept}, stop all servers of ensemble ${remedy.loss.clusterId}, ${EMPTY_ALL}, and start them ` +
+        `with clusterId=${remedy.kept}.${lossText(remedy.loss)}`
+      );
+    case "rejoin":
+      return (
+        `Only if the lines of the other servers of ensemble ${remedy.kept} lead to this machine, and you want their data: stop ` +
+        `this server, ${EMPTY}, and start it with clusterId=${remedy.kept}.${lossText(remedy.loss)}`
+      );
+    case "undoReplacement":
+      return `To keep this ensemble instead, stop all servers of ensemble ${remedy.instead} for good, delete the file superseded from each data directory, and start again.`;
     case "unsetClusterId":
       return "If that ensemble was discarded, or replaced by a restore, remove or correct the setting, and restart this server.";
     case "stopTwin":
@@ -190,7 +160,7 @@ function instructionOf(remedy: Remedy): string {
         "--config or --data-dir, and start it again. It has every write that the two have acknowledged together."
       );
     case "bootstrap":
-      return 'Only if there has never been one, run "rookery bootstrap" with the admin addresses of all servers.';
+      return 'Only if there has never been one, run "rookery bootstrap" with the admin addresses of all servers, or restart them with an empty file initialize in each data directory.';
     case "startOver":
       return `To start over with an empty tree, make sure that every server has nothing but myid in its ${DIRECTORIES}, and restart all servers.`;
     case "finishUpgrade":
@@ -203,14 +173,6 @@ function instructionOf(remedy: Remedy): string {
         "empty file initialize in the data directory. Do not do so if another ensemble of these servers has data that you need."
       );
   }
-}
-
-function joining({ clusterId, isMissed }: Extract<Remedy, { action: "join" }>): string {
-  const steps = `move everything but myid out of the ${DIRECTORIES}, and start with clusterId=${clusterId}.`;
-  const proviso = `Leave this server stopped unless the server lines of ensemble ${clusterId} lead to this machine`;
-  return isMissed
-    ? `${proviso}. To rejoin that ensemble, ${steps}`
-    : `${proviso}: it waits for no voter at this address, and another machine may have this id. Only if they do, ${steps}`;
 }
 
 function recovery({ servers, writes }: Extract<Remedy, { action: "recover" }>): string {

@@ -2,27 +2,24 @@
 import { quorumSystemOf } from "@rookery/consensus/internal";
 import { type Introduction, NO_CLUSTER } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";
+import { foundingOf } from "./bootstrap.ts";
 import { addedVoters } from "./standalone-expansion-advice.ts";
-import { awaitsFirstLeader, lineageOf, type State, writesOf } from "./state.ts";
+import { awaitsFirstLeader, writesOf } from "./state.ts";
 import { addressHash, type View } from "./state-machine-input.ts";
 
-export function introductionOf(state: State, view: View): Introduction {
-  const lineage = lineageOf(state, view);
+export function introductionOf(view: View): Introduction {
+  const { lineage, settings } = view;
   const writes = writesOf(view);
-  const members = loggedMembers(state, view);
-  const missing = members.filter(({ sid }) => view.missing.includes(sid));
+  const members = loggedMembers(view);
   // No disk can have voted under these ids yet.
-  const awaited = awaitsFirstLeader(view) && view.isFirstDisk ? quorumSystemOf(view.settings.members).voters : [];
+  const awaited = awaitsFirstLeader(view) && view.isFirstDisk ? quorumSystemOf(settings.members).voters : [];
   const added = addedVoters(view);
-  // Others judge a serving ensemble's losses by `missing`. A server that has reached only its leader overstates them.
-  // mutation: serving-sees-quorum
-  const seesQuorum = missing.length === 0 || quorumSystemOf(members).isQuorum((sid) => !view.missing.includes(sid));
   return {
-    clusterId: view.own ?? view.settings.clusterId ?? NO_CLUSTER,
+    clusterId: view.own ?? settings.clusterId ?? NO_CLUSTER,
+    founding: foundingOf(settings),
     ...(members.length > 0 && { members: members.map(addressHash) }),
-    ...(missing.length > 0 && { missing: missing.map(addressHash) }),
-    ...(view.serving && seesQuorum && { serving: true }),
-    ...(lineage && { lineage, ids: members.map(({ sid }) => sid) }),
+    ...(view.serving && { serving: true }),
+    ...(lineage && { lineage }),
     ...(writes && { writes }),
     ...(awaited.length > 0 && { awaited }),
     ...(added.length > 0 && { added }),
@@ -30,11 +27,10 @@ export function introductionOf(state: State, view: View): Introduction {
 }
 
 /** The members as a leader has recorded them. The settings prove nothing: anybody may have copied them. */
-function loggedMembers(state: State, view: View): readonly EnsembleMember[] {
-  const { reconfigured } = view;
+function loggedMembers({ reconfigured, lineage, members, published }: View): readonly EnsembleMember[] {
   if (reconfigured !== undefined) return reconfigured();
   // Until restored data has had a leader, its /zookeeper/config is that of the original ensemble.
   // mutation: restored-copy-names-lines
-  if (lineageOf(state, view) !== undefined) return view.members;
-  return view.published;
+  if (lineage !== undefined) return members;
+  return published;
 }

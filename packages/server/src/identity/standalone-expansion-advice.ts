@@ -5,7 +5,7 @@
  */
 import type { Diagnosis, Remedy } from "../ensemble/remedy.ts";
 import { awaitsFirstLeader, type State } from "./state.ts";
-import { idIn, type View } from "./state-machine-input.ts";
+import { idIn, idsIn, type View } from "./state-machine-input.ts";
 
 /** The voters that this server's lines add to it. Those of restored data join by themselves. */
 export function addedVoters(view: View): readonly number[] {
@@ -20,10 +20,9 @@ export function whyNotGrown(state: State, view: View): Diagnosis | undefined {
 }
 
 /** Another server with data may know of an ensemble that the growing one has never met, so there must be none. */
-function whyNotAdded({ adders, witnesses, linked }: State, view: View): Diagnosis | undefined {
-  const [sid] = adders;
-  const isOnlyData = [...witnesses].every(([other, hasData]) => other === sid || !hasData);
-  if (sid === undefined || !linked.has(sid) || !isOnlyData) return undefined;
+function whyNotAdded({ hellos, linked }: State, view: View): Diagnosis | undefined {
+  const [sid, ...others] = [...linked.keys()].filter((one) => hellos.get(one)?.writes !== undefined);
+  if (sid === undefined || others.length > 0 || !hellos.get(sid)?.added?.includes(view.settings.sid)) return undefined;
   const id = idIn(view, sid);
   return {
     problem: `There is no leader. Server ${id} has been the only voter so far, and this empty server has not joined it yet.`,
@@ -31,14 +30,11 @@ function whyNotAdded({ adders, witnesses, linked }: State, view: View): Diagnosi
   };
 }
 
-function whyAlone({ withData }: State, view: View): Diagnosis | undefined {
+function whyAlone({ hellos, linked }: State, view: View): Diagnosis | undefined {
   // An operator can vouch only for an empty disk, and so not for that of a former guest or observer.
-  if (addedVoters(view).some((sid) => withData.has(sid))) return undefined;
+  if (addedVoters(view).some((sid) => linked.has(sid) && hellos.get(sid)?.writes !== undefined)) return undefined;
   const idsOf = (sids: readonly number[]) =>
-    addedVoters(view)
-      .filter((sid) => sids.includes(sid))
-      .map((sid) => idIn(view, sid))
-      .sort((a, b) => a - b);
+    idsIn(view, addedVoters(view).filter((sid) => sids.includes(sid)));
   const servers = idsOf([...view.missing, ...view.voteless]);
   if (servers.length === 0) return undefined;
   const missing = idsOf(view.missing);

@@ -2,10 +2,13 @@
 import type { Lineage } from "@rookery/protocol/peer";
 import { checksumOf } from "@rookery/storage/internal";
 import { sidOf } from "../ensemble/members.ts";
-import type { EnsembleMember, EnsembleOptions } from "../options.ts";
+import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
+
+export type Settings = Pick<EnsembleOptions, "sid" | "members" | "clusterId" | "autocreate" | "vouched" | "rewritesLines"> &
+  Partial<Pick<ServerOptions, "autoJoin">>;
 
 export interface View {
-  readonly settings: Pick<EnsembleOptions, "sid" | "members" | "clusterId" | "autocreate" | "vouched">;
+  readonly settings: Settings;
   /** The ensemble that the data belongs to. */
   readonly own: string | undefined;
   /** The ensemble whose initial members the consensus has recorded. */
@@ -43,9 +46,6 @@ export interface View {
   readonly serving: boolean;
   /** Since its start, the server has listened long enough for a call of an existing ensemble. */
   readonly hasListened: boolean;
-  /** It has not had the time to find its leader yet. */
-  readonly hasJustStarted?: boolean;
-  readonly electionMs: number;
   /** The monotonic clock. */
   readonly nowMs: number;
 }
@@ -67,12 +67,11 @@ export function idIn(view: View, sid: number): number {
 
 const NEARBY_IDS = 16;
 
-/** The checksum of a member's id, host and port, by which ensembles compare their addresses. */
-export function addressHash({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
-  return checksumOf(Buffer.from(`${sid} ${host.toLowerCase()} ${peerPort}`, "utf8"));
+export function idsIn(view: View, sids: readonly number[]): readonly number[] {
+  return sids.map((sid) => idIn(view, sid)).sort((a, b) => a - b);
 }
 
-/** The {@link addressHash} of this server's own line. */
-export function ownAddressHash({ sid, members }: View["settings"]): number {
-  return addressHash(members.find((line) => line.sid === sid) as EnsembleMember);
+/** The checksum of a member's id, host and port, by which an empty server finds its lines in a hello. */
+export function addressHash({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
+  return checksumOf(Buffer.from(`${sid} ${host.toLowerCase()} ${peerPort}`, "utf8"));
 }

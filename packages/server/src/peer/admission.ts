@@ -4,7 +4,7 @@
  */
 import type { Hello } from "@rookery/protocol/peer";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../ensemble/peer-network-interface.ts";
-import { replaces, shareAncestor } from "../identity/ensemble-conflict.ts";
+import { replaces } from "../identity/machine.ts";
 import type { Contact } from "../identity/state.ts";
 import type { Runtime } from "../runtime-interfaces.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
@@ -59,7 +59,7 @@ export class Admission {
   check(caller: Caller, findings: Findings): Rejection | undefined {
     const { dialled, wrongId, mismatch, stranger, isProven, connectedBootId } = findings;
     // A caller whose certificate could be a client's must not be able to stop this server.
-    const isHeard = mismatch === undefined && (wrongId === undefined || replaces(caller, this.introduction));
+    const isHeard = mismatch === undefined && (wrongId === undefined || replaces(caller, this.introduction.clusterId));
     const foreign = isHeard ? this.checkEnsemble(caller) : undefined;
     if (foreign !== undefined) return foreign;
     const reason = wrongId ?? stranger ?? (mismatch !== undefined && isProven?.() !== true ? mismatch : undefined);
@@ -81,12 +81,12 @@ export class Admission {
   /**
    * Whether a refusal must introduce this server, whatever its reason: the caller belongs to another ensemble, and this
    * server may never call it.
-   * @param isMismatched - The caller's certificate could be a client's. It must then know this ensemble's lineage.
+   * @param isMismatched - The caller's certificate could be a client's. It is then told only of its replacement.
    */
   owesIntroduction(caller: Caller, isMismatched = false): boolean {
     const { clusterId } = caller;
     const ours = this.introduction.clusterId;
-    if (isMismatched && !shareAncestor(this.introduction, caller)) return false;
+    if (isMismatched && !replaces(this.introduction, clusterId)) return false;
     return clusterId !== ours && clusterId !== NO_CLUSTER && ours !== NO_CLUSTER;
   }
 
@@ -116,7 +116,7 @@ export class Admission {
   onRefused(code: Refusal["code"], hello: Caller | undefined, dialledSid: number | undefined): void {
     // mutation: leftover-calls
     if (hello !== undefined && dialledSid !== undefined)
-      this.checkEnsemble({ ...hello, dialledSid, isDialled: hello.fromSid === dialledSid });
+      this.checkEnsemble({ ...hello, dialledSid });
     if (code !== "duplicate") return;
     this.guard?.onDuplicate?.();
     // mutation: duplicate-waits

@@ -8,7 +8,7 @@ import { encodePeerMessage, type Hello, type LeaderAddresses, type PeerMessage }
 import {
   type EnsembleGuard,
   NO_HANDLERS,
-  type Older,
+  type Replacement,
   type PeerHandlers,
   type PeerNetwork,
 } from "../ensemble/peer-network-interface.ts";
@@ -112,7 +112,7 @@ export class PeerMesh implements PeerNetwork {
     }
   }
 
-  passOn(rival: Older): void {
+  passOn(rival: Replacement): void {
     const frame = encodePeerMessage({ type: "ping", rival });
     for (const { connections } of this.peers.all()) connections.control?.send(frame);
   }

@@ -1,5 +1,6 @@
 /** Drives the state machine of cluster identity (`identity/machine.ts`): builds its view, and performs its effects. */
 import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
+import type { MemberSpec } from "@rookery/consensus";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
 import { CONFIG_PATH, membersOf } from "../../ensemble/config-entry-payload.ts";
@@ -8,14 +9,15 @@ import {
   FOREIGN,
   type Introduction,
   NO_CLUSTER,
-  type Older,
+  type Replacement,
   type PeerIdentity,
 } from "../../ensemble/peer-network-interface.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
-import { exists } from "../../identity/bootstrap.ts";
+import { exists, outgrownBy } from "../../identity/bootstrap.ts";
 import { introductionOf } from "../../identity/introduction.ts";
 import { type Effect, type Event, step } from "../../identity/machine.ts";
 import {
+  outgrownText,
   refusalText,
   SupersededError,
   whyMismatched,
@@ -26,7 +28,7 @@ import {
 } from "../../identity/operator-messages.ts";
 import { whyNotGrown } from "../../identity/standalone-expansion-advice.ts";
 import { type Contact, initialState, writesOf } from "../../identity/state.ts";
-import { idIn, type View } from "../../identity/state-machine-input.ts";
+import { idIn, type Settings, type View } from "../../identity/state-machine-input.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../context.ts";
 import type { Replication } from "../replication/replication.ts";
@@ -43,8 +45,6 @@ import type { Membership } from "./membership.ts";
 const LISTENS_FOR = 1.25;
 /** How long a server that stops waits for its log, to name the time of its last write, in milliseconds. */
 const LOOK_UP_MS = 250;
-const UNGUARDED =
-  "emptied servers could bootstrap a second ensemble, since this one can outgrow its server.N lines; set db.autocreate=false or clusterId on all servers";
 
 export class ClusterIdentity implements EnsembleGuard {
   private readonly state = initialState();
@@ -54,10 +54,7 @@ export class ClusterIdentity implements EnsembleGuard {
   private recorded: { index: number; readonly text: string; readonly members: readonly EnsembleMember[] } | undefined;
   /** The lineage in the stored state, cached for the tree from which it was read. */
   private stored: { readonly tree: unknown; readonly lineage: Lineage | undefined } | undefined;
-  /**
-   * A warning if the servers of the lines could bootstrap a second ensemble while the other members are unreachable.
-   */
-  readonly warning: string | undefined;
+  private readonly settings: Settings;
   private readonly lastWrite: LastWrite;
   private readonly wasEmpty: boolean;
   private readonly listensUntilMs: number;
@@ -67,10 +64,11 @@ export class ClusterIdentity implements EnsembleGuard {
   /** @throws {@link StorageError} `UNUSABLE` if the data belongs to another ensemble than the settings name. */
   constructor(
     private readonly base: MemberContext,
-    private readonly settings: EnsembleOptions,
+    ensemble: EnsembleOptions,
     private readonly replication: Replication,
     private readonly membership: Membership,
   ) {
+    this.settings = { ...ensemble, autoJoin: base.options.autoJoin };
     this.lastWrite = new LastWrite(base);
     this.wasEmpty = replication.core.last.index === 0 && !replication.core.promises.belongs;
     this.canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
@@ -78,12 +76,8 @@ export class ClusterIdentity implements EnsembleGuard {
     const mismatch = this.mismatch();
     if (mismatch !== undefined) throw mismatch;
     this.readRecorded();
-    const hasOutgrown = quorumSystemOf(membership.ensemble?.members ?? []).voters.some(
-      (sid) => !settings.members.some((line) => line.sid === sid),
-    );
-    const isGuarded = settings.autocreate === false || settings.clusterId !== undefined;
-    this.warning = !isGuarded && (base.options.autoJoin === true || hasOutgrown) ? UNGUARDED : undefined;
-    if (this.warning !== undefined) base.logger.warn({ code: "BOOTSTRAP_UNGUARDED" }, UNGUARDED);
+    const { warning } = this;
+    if (warning !== undefined) base.logger.warn({ code: "BOOTSTRAP_UNGUARDED" }, warning);
     replication.screen = this;
     base.peers?.guardWith?.(this);
   }
@@ -104,7 +98,20 @@ export class ClusterIdentity implements EnsembleGuard {
   }
 
   get introduction(): Introduction {
-    return introductionOf(this.state, this.view());
+    return introductionOf(this.view());
+  }
+
+  /** Why these must not be the members, if emptied servers could then bootstrap beside them (N2). */
+  objectionTo(members: readonly MemberSpec[]): string | undefined {
+    const view = this.view();
+    const outgrown = outgrownBy(this.state, view, members);
+    return outgrown && outgrownText(view, outgrown);
+  }
+
+  /** The objection to the members that a reconfig has set, which settings may have caused since. */
+  get warning(): string | undefined {
+    const newest = this.replication.core.configurations.at(-1);
+    return newest !== undefined && newest.version.epoch > 0 ? this.objectionTo(newest.members) : undefined;
   }
 
   get whyNoBootstrap(): Diagnosis | undefined {
@@ -155,7 +162,7 @@ export class ClusterIdentity implements EnsembleGuard {
     return this.refusalIn(this.run({ type: "meet", peer }), peer) ?? FOREIGN;
   }
 
-  onStopping(from: number, other: Older): void {
+  onStopping(from: number, other: Replacement): void {
     this.run({ type: "stopNotice", from, other });
   }
 
@@ -167,6 +174,11 @@ export class ClusterIdentity implements EnsembleGuard {
   admits(from: number, hail: Hail): boolean {
     const effects = this.run({ type: "hail", from, clusterId: clusterIdOf(hail) }, hail);
     return !effects.some((effect) => effect.type === "disconnect" && effect.sid === from);
+  }
+
+  onFork(sid: number): void {
+    void this.lastWrite.lookUp();
+    this.run({ type: "fork", sid });
   }
 
   onLinkDown(sid: number): void {
@@ -190,7 +202,7 @@ export class ClusterIdentity implements EnsembleGuard {
         replication.setMayBootstrap(effect.isAllowed);
       } else if (effect.type === "join" && hail !== undefined) replication.joinAsNewcomer(hail.founders);
       else if (effect.type === "disconnect")
-        base.peers?.disconnect?.(effect.sid, "the other server belongs to another ensemble");
+        base.peers?.disconnect?.(effect.sid, "the other server has another ensemble's data");
       else if (effect.type === "stop") this.stop(effect.own, effect.other);
     }
     return effects;
@@ -201,14 +213,14 @@ export class ClusterIdentity implements EnsembleGuard {
     return refusal && refusalText(refusal.reason, this.view(), peer);
   }
 
-  private stop(own: string, other: Older): void {
+  private stop(own: string, other: Replacement): void {
     const { base } = this;
     // mutation: pass-rival-on
     base.peers?.passOn?.(other);
     const timer = base.runtime.after(LOOK_UP_MS, () => fail());
     const fail = () => {
       timer.stop();
-      // mutation: younger-stops
+      // mutation: replaced-stops
       base.fail(new SupersededError(own, other, this.view()));
     };
     // Deferred, so that the messages above and the refusal are sent first.
@@ -217,14 +229,13 @@ export class ClusterIdentity implements EnsembleGuard {
 
   private view(): View {
     const { base, settings, membership } = this;
-    const { core, role, timeouts } = this.replication;
+    const { core, role } = this.replication;
     const { promises, configurations } = core;
     const newest = configurations.at(-1);
     const recorded = this.recorded?.members ?? [];
     const logged = core.outgoing.flatMap(({ members }) => quorumSystemOf(members).voters);
-    const hasJustStarted = base.turn.nowMs < this.listensUntilMs;
     // mutation: listen-before-bootstrap
-    const hasListened = !this.canGrow || !hasJustStarted;
+    const hasListened = !this.canGrow || base.turn.nowMs >= this.listensUntilMs;
     // mutation: restored-copy-names-nobody
     const mayBeImported = promises.founders.length <= 1 && !role.canServe;
     return {
@@ -248,8 +259,6 @@ export class ClusterIdentity implements EnsembleGuard {
       isGrowing: logged.length > 0 && logged.every((sid) => sid === settings.sid),
       serving: role.canServe,
       hasListened,
-      hasJustStarted,
-      electionMs: timeouts.electionMs,
       nowMs: base.runtime.monotonicMs(),
     };
   }

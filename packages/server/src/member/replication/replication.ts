@@ -74,6 +74,8 @@ export interface ReplicationEvents {
 interface Screen {
   admits(from: number, hail: Hail): boolean;
   onLinkDown(sid: number): void;
+  /** The core has left this leader, which has another history. */
+  onFork(sid: number): void;
   /** The core has changed its persistent record. */
   onPromises(): void;
 }
@@ -373,6 +375,7 @@ export class Replication implements Driver {
           peers.disconnect?.(sid, "the leader has given way, and drops its backlog");
       }
     }
+    if (effects.forked !== undefined) this.screen?.onFork(effects.forked);
     if (fatal !== undefined) {
       this.fail(new ConsensusError(fatal));
       return;

@@ -8,6 +8,7 @@ import type { StorageEngine } from "@rookery/storage";
 import { Tree, type Znode } from "@rookery/tree";
 import { decodeTransaction, STAT, sessionIdOf } from "@rookery/tree/internal";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
+import { needsPermit } from "../../identity/bootstrap.ts";
 import type { EnsembleOptions, ServerOptions } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { EPOCHS_SKIPPED, recordedMembers } from "./disk-ensemble.ts";
@@ -45,7 +46,7 @@ export async function countsAsEmpty(
   if (traces.hasSessions) return false;
   if (clusterId !== undefined) return true;
   const mayHaveGuests = traces.hadLines && (reconfigEnabled === true || autoJoin === true);
-  return !mayHaveGuests && (autocreate !== false || vouched === true);
+  return !mayHaveGuests && (!needsPermit({ autocreate, autoJoin }) || vouched === true);
 }
 
 function hasOnlyLedItself({ meta, log, state }: StorageEngine): boolean {
