@@ -1,13 +1,12 @@
 /** Stored data as plain objects, for people and for programs that read JSON lines. */
 
-import { ENTRY } from "@rookery/consensus/internal";
+import { ENTRY, newestOf } from "@rookery/consensus/internal";
 import { formatSessionId, JuteReader, OpCode } from "@rookery/protocol/client";
 import { acls, opName, stat as statCodec } from "@rookery/protocol/internal";
-import { configWriteOf, isMove } from "@rookery/server/internal";
 import type { LogEntry } from "@rookery/storage";
 import { EPOCH_START } from "@rookery/storage/internal";
 import { type Change, KIND, type StoredZnode, type Transaction } from "@rookery/tree";
-import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
+import { configWriteOf, decodeTransaction, isMove, sessionIdOf } from "@rookery/tree/internal";
 import type { ZkTransaction } from "@rookery/zookeeper-files";
 import { aclIn, zxidText } from "@rookery/zookeeper-files/internal";
 
@@ -90,7 +89,7 @@ export function describeEntry(entry: LogEntry): DescribedTransaction {
     return { zxid, time: "", session: "0x0", xid: 0, type: "reconfigDone", changes: [{ type: "reconfigDone" }] };
   }
   const isReconfig = entry.kind === ENTRY.reconfig;
-  const transaction = isReconfig ? configWriteOf(entry) : decodeTransaction(entry.payload);
+  const transaction = isReconfig ? configWriteOf(newestOf(entry)) : decodeTransaction(entry.payload);
   const { xid, timeMs } = transaction;
   return {
     zxid,

@@ -1,6 +1,5 @@
 /** Puts the data of a ZooKeeper server into a storage engine. Sessions and every Stat stay as they were. */
-import { GENESIS_ROW } from "@rookery/consensus/internal";
-import { writeEpochs } from "@rookery/server/internal";
+import { GENESIS_ROW, writeEpochs } from "@rookery/consensus/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
 import { passwordHashesIn, rowsOfState } from "@rookery/tree/internal";
 import type { ZkTree } from "@rookery/zookeeper-files";

@@ -1,17 +1,18 @@
 /** Brings a state up to an entry of its own log. A server does the same at its start, but this needs no server. */
-import { ENTRY, rowOf } from "@rookery/consensus/internal";
 import {
-  configWriteOf,
+  ENTRY,
   keepsMembers,
+  newestOf,
   readEpochs,
+  rowOf,
   writeEpochMembers,
   writeEpochs,
   writeMembers,
-} from "@rookery/server/internal";
+} from "@rookery/consensus/internal";
 import type { LogEntry, StorageEngine } from "@rookery/storage";
 import { EPOCH_START } from "@rookery/storage/internal";
 import { applyTransaction, Tree } from "@rookery/tree";
-import { decodeTransaction } from "@rookery/tree/internal";
+import { configWriteOf, decodeTransaction } from "@rookery/tree/internal";
 
 const CACHE_BYTES = 64 << 20;
 const READ = { entriesMax: 4096, bytesMax: 4 << 20 };
@@ -30,7 +31,8 @@ export async function replay(engine: StorageEngine, index: number, withMembers =
       if (entry.kind === EPOCH_START) {
         applyEpochStart(tree, entry);
       } else if (entry.kind === ENTRY.reconfig || entry.kind === ENTRY.reconfigDone) {
-        if (entry.kind === ENTRY.reconfig && !keepsMembers(entry)) applyTransaction(tree, entry, configWriteOf(entry));
+        if (entry.kind === ENTRY.reconfig && !keepsMembers(entry))
+          applyTransaction(tree, entry, configWriteOf(newestOf(entry)));
         else tree.advance(entry);
         // mutation: replay-membership
         if (withMembers) tree.setMembers(writeMembers(entry));

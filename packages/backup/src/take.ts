@@ -1,7 +1,7 @@
 /** Takes backups: the complete state at one position, or the log after an earlier backup. */
+
 import { JuteReader } from "@rookery/protocol/client";
 import { stat as statCodec } from "@rookery/protocol/internal";
-import { clusterIdOf } from "@rookery/server/internal";
 import {
   type LogPosition,
   type StateSnapshot,
@@ -9,7 +9,7 @@ import {
   TRANSACTION,
   type TransactionLog,
 } from "@rookery/storage";
-import { KEY_BYTES_MAX } from "@rookery/storage/internal";
+import { clusterIdOf, KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { STATE_TABLES } from "@rookery/tree";
 import { decodeTransaction } from "@rookery/tree/internal";
 import { BackupError } from "@rookery/zookeeper-files";

@@ -6,4 +6,15 @@ export { formatOfEpoch, loggedMembers, membersOfEpoch, withVoting } from "./logg
 export { Membership } from "./membership.ts";
 export { quorumSystemOf } from "./quorum.ts";
 export { NO_DISK } from "./roster.ts";
+export {
+  keepsMembers,
+  newestOf,
+  readEpochs,
+  readMembers,
+  startOfEpochMembers,
+  withEpochMembers,
+  writeEpochMembers,
+  writeEpochs,
+  writeMembers,
+} from "./stored-rows.ts";
 export { type AckEpoch, type Append, type AppendAck, ENTRY, type Hail, type NewEpoch, type Notify } from "./types.ts";

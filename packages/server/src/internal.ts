@@ -9,7 +9,7 @@ export { SERVER_USER } from "./audit/audit.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
 export { runProgram, startProgram } from "./child-processes.ts";
 export { addressesOf, isCallable } from "./ensemble/addresses.ts";
-export { configWriteOf, membersOf, newestOf } from "./ensemble/config-entry-payload.ts";
+export { membersOf } from "./ensemble/config-entry-payload.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { type MemberEntry, membership, sidOf } from "./ensemble/members.ts";
 export {
@@ -27,20 +27,11 @@ export { SILENT } from "./logger.ts";
 export type { Client } from "./member/clients/client.ts";
 export { IdentityReader } from "./member/clients/identity-codec.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
-export { isChange, keepsMembers } from "./member/membership/membership.ts";
+export { isChange } from "./member/membership/membership.ts";
 export { ConsensusError } from "./member/replication/replication.ts";
 export type { Bounds } from "./member/scheduling/bounds.ts";
-export { isMove } from "./member/sessions/failover-rules.ts";
 export { fetchState } from "./member/snapshots/corrupt-state-recovery.ts";
-export {
-  clusterIdOf,
-  foundersId,
-  readEpochs,
-  rowsOf,
-  writeEpochMembers,
-  writeEpochs,
-  writeMembers,
-} from "./member/startup/boot.ts";
+export { rowsOf } from "./member/startup/boot.ts";
 export { countsAsEmpty } from "./member/startup/misconfigured-first-start.ts";
 export { othersIn, publishedIn } from "./member/startup/offline-membership.ts";
 export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/startup/restore-record.ts";

@@ -1,5 +1,6 @@
 /** For other packages of Rookery only; it has no compatibility guarantee. */
 export { chainOfFinal, chainWith, checksumOf, word } from "./chain.ts";
+export { clusterIdOf, foundersId } from "./cluster-id.ts";
 export { DESCRIPTORS_LEFT_FREE, descriptorLimit, hasSpareDescriptors, nextDescriptor } from "./descriptors.ts";
 export { makeDirectory, replaceFile, syncFile, syncTree } from "./durable-files.ts";
 export { INSTALL_BYTES_MAX } from "./engine.ts";

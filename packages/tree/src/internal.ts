@@ -6,6 +6,14 @@ export { keeperResults } from "./keeper/results.ts";
 export { writeMultiHeader, writeStat } from "./reads/reads.ts";
 export { EPOCH_MEMBERS_KEY, LINEAGE_KEY, MEMBERS_KEY, rowOfFormat, TABLE, unconfirmedRootIn } from "./store/schema.ts";
 export { passwordHashesIn, rowsOfState, StoredState } from "./store/stored.ts";
+export {
+  CONFIG_PATH,
+  configLinesIn,
+  configWriteOf,
+  isMove,
+  MOVE,
+  versionText,
+} from "./writes/ensemble-transactions.ts";
 export { writePin } from "./writes/pin.ts";
 export { SEQUENCE_END } from "./writes/prepare.ts";
 export { type Operation, sessionIdOf } from "./writes/transaction.ts";

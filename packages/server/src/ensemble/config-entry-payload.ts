@@ -3,16 +3,11 @@
  * writes the members' lines to /zookeeper/config. The version is left out, since it is the zxid of the entry that sets
  * the configuration.
  */
-import type { Configuration, ConfigurationRow } from "@rookery/consensus";
-import { configurationsOf } from "@rookery/consensus/internal";
+import type { Configuration } from "@rookery/consensus";
 import { encodeTransaction, type Transaction } from "@rookery/tree";
-import { decodeTransaction } from "@rookery/tree/internal";
-import { hex64 } from "../java-text.ts";
+import { CONFIG_PATH, configLinesIn, decodeTransaction } from "@rookery/tree/internal";
 import type { EnsembleMember } from "../options.ts";
 import { linesOf, membersIn } from "./ensemble-text.ts";
-
-/** The znode from which clients read the ensemble's members. */
-export const CONFIG_PATH = "/zookeeper/config";
 
 /** The session, xid and time of the request that caused a configuration. */
 export type Origin = Omit<Transaction, "change">;
@@ -42,30 +37,7 @@ export function vacatedIn({ data }: Configuration): readonly string[] | undefine
 
 /** The servers of a configuration, with their addresses. */
 export function membersOf({ data }: Configuration): readonly EnsembleMember[] {
-  return membersIn(linesIn(decodeTransaction(data ?? NO_BYTES)));
-}
-
-/** The newest configuration that an entry of the log names, as the transaction that publishes it to clients. */
-export function configWriteOf(row: ConfigurationRow): Transaction {
-  const { data = NO_BYTES, version } = newestOf(row);
-  const transaction = decodeTransaction(data);
-  const text = `${linesIn(transaction)}\nversion=${versionText(version)}`;
-  const change = { type: "setData", path: CONFIG_PATH, data: Buffer.from(text, "utf8"), version: -1 } as const;
-  return { ...transaction, change };
-}
-
-export function newestOf(row: ConfigurationRow): Configuration {
-  return configurationsOf(row).at(-1) as Configuration;
-}
-
-/** A configuration's version in hexadecimal, as clients read it. */
-export function versionText({ epoch, counter }: Configuration["version"]): string {
-  return hex64(epoch, counter);
-}
-
-function linesIn({ change }: Transaction): string {
-  if (change.type !== "setData" || change.data === null) throw new Error("the log has a configuration without lines");
-  return Buffer.from(change.data.buffer, change.data.byteOffset, change.data.length).toString("utf8");
+  return membersIn(configLinesIn(decodeTransaction(data ?? NO_BYTES)));
 }
 
 const NO_BYTES = new Uint8Array(0);

@@ -4,12 +4,11 @@
  */
 
 import type { Entry, EpochRow } from "@rookery/consensus";
-import { ENTRY } from "@rookery/consensus/internal";
+import { ENTRY, newestOf, writeEpochMembers, writeEpochs } from "@rookery/consensus/internal";
 import { OpCode } from "@rookery/protocol/client";
 import { applyInTurns, applyTransaction, fetchInTurns, type OperationResult, type Transaction } from "@rookery/tree";
-import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
+import { configWriteOf, decodeTransaction, isMove, sessionIdOf } from "@rookery/tree/internal";
 import type { Audit } from "../audit/audit.ts";
-import { configWriteOf } from "../ensemble/config-entry-payload.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
@@ -27,8 +26,7 @@ import type { Syncs } from "./roles/syncs.ts";
 import { ClockReadCounter } from "./scheduling/clock-reads.ts";
 import { batchOf, prefetches, wantedByTransaction } from "./scheduling/prefetching.ts";
 import { BUDGET } from "./scheduling/time-slicing.ts";
-import { isMove, recognise } from "./sessions/failover-rules.ts";
-import { writeEpochMembers, writeEpochs } from "./startup/boot.ts";
+import { recognise } from "./sessions/failover-rules.ts";
 import type { Formats } from "./startup/formats.ts";
 import type { StateCommits } from "./state-commits.ts";
 import type { Writes } from "./writes.ts";
@@ -169,7 +167,7 @@ export class Applier implements StateMachine {
     const { own } = this.parts.inFlight;
     const isReconfig = entry.kind === ENTRY.reconfigDone;
     if (own.size === 0 || (entry.kind !== ENTRY.transaction && !isReconfig)) return undefined;
-    const transaction = isReconfig ? configWriteOf(entry) : (this.prepared as Transaction);
+    const transaction = isReconfig ? configWriteOf(newestOf(entry)) : (this.prepared as Transaction);
     for (;;) {
       const write = own.oldestOf(transaction.sessionHigh, transaction.sessionLow);
       // The replacement of a disk repeats the session of the last reconfig.

@@ -1,8 +1,8 @@
 import { digestId } from "@rookery/protocol/client";
+import { CONFIG_PATH } from "@rookery/tree/internal";
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";
 import { rig } from "../../test/harness.ts";
-import { CONFIG_PATH } from "../ensemble/config-entry-payload.ts";
 
 const options = { reconfigEnabled: true, superDigest: digestId("super:secret") };
 const LOGIN = requests.auth(-4, "digest", "super:secret");

@@ -1,8 +1,9 @@
 /** Implements the admin API on a running member. */
+
 import type { EpochRow } from "@rookery/consensus";
 import { zxidAt } from "@rookery/consensus/internal";
 import type { Watcher } from "@rookery/tree";
-import { CONFIG_PATH } from "../ensemble/config-entry-payload.ts";
+import { CONFIG_PATH } from "@rookery/tree/internal";
 import { configText } from "../ensemble/ensemble-text.ts";
 import type { LimitsDocument } from "../limits-document.ts";
 import type { Client } from "../member/clients/client.ts";

@@ -1,8 +1,10 @@
 /** Writes ZooKeeper's files for a rollback. `core/rollback.ts` decides when. */
+
 import { existsSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
+import { newestOf } from "@rookery/consensus/internal";
+import { isChange, membersOf, rowsOf } from "@rookery/server/internal";
 import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { KIND, type StoredZnode, Tree } from "@rookery/tree";
 import { decodeTransaction } from "@rookery/tree/internal";

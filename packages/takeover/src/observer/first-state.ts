@@ -1,9 +1,10 @@
 /** The data and the settings with which a member is the observer of {@link ZOOKEEPER}. */
 
 import { installTree } from "@rookery/backup/internal";
+import { readEpochs, writeEpochs } from "@rookery/consensus/internal";
 import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
-import { foundersId, readEpochs, writeEpochs } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
+import { foundersId } from "@rookery/storage/internal";
 import { Tree } from "@rookery/tree";
 import type { ZkTree } from "@rookery/zookeeper-files";
 import { contentsOfState, ZkDigest } from "@rookery/zookeeper-files/internal";

@@ -1,7 +1,9 @@
 /** What must hold whatever the operator does (DESIGN.md of the consensus, I20, I21 and I25 to I27). */
+
 import { createRequest, OpCode } from "@rookery/protocol/client";
-import { type ConsensusError, clusterIdOf as idOfDisk, type Member, SupersededError } from "@rookery/server/internal";
+import { type ConsensusError, type Member, SupersededError } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
+import { clusterIdOf as idOfDisk } from "@rookery/storage/internal";
 import type { World } from "../ensembles/world.ts";
 import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";

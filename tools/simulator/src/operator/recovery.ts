@@ -1,7 +1,9 @@
 /** `rookery recover` and `rookery restore`, as the runbooks use them. */
+
 import type { RestoreOptions } from "@rookery/backup";
-import { foundersId, type Remedy } from "@rookery/server/internal";
+import type { Remedy } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
+import { foundersId } from "@rookery/storage/internal";
 import { restoredCopy, writesIn } from "../ensembles/backups.ts";
 import type { Story } from "../ensembles/world.ts";
 import type { Machine } from "./machine.ts";

@@ -3,9 +3,9 @@
  *
  * **Invariant**: the limits in force are those of the applied tree, so no client is served without them.
  */
+
 import type { Transaction } from "@rookery/tree";
-import { STAT } from "@rookery/tree/internal";
-import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
+import { CONFIG_PATH, STAT } from "@rookery/tree/internal";
 import { isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits, SERVER_LIMITS } from "../../limits-document.ts";
 import type { MemberContext } from "../context.ts";
 import type { ClientLimits } from "./client-limits.ts";

@@ -1,8 +1,11 @@
 /** Drives the state machine of cluster identity (`identity/machine.ts`): builds its view, and performs its effects. */
+
 import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
-import { CONFIG_PATH, membersOf } from "../../ensemble/config-entry-payload.ts";
+import { clusterIdOf } from "@rookery/storage/internal";
+import { CONFIG_PATH } from "@rookery/tree/internal";
+import { membersOf } from "../../ensemble/config-entry-payload.ts";
 import {
   type EnsembleGuard,
   FOREIGN,
@@ -30,7 +33,6 @@ import { idIn, type View } from "../../identity/state-machine-input.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../context.ts";
 import type { Replication } from "../replication/replication.ts";
-import { clusterIdOf } from "../startup/boot.ts";
 import { recordedMembers } from "../startup/disk-ensemble.ts";
 import { lineageIn } from "../startup/restore-record.ts";
 import { LastWrite } from "./last-write.ts";

@@ -2,16 +2,25 @@
  * The ensemble's members. At first the `server.N` lines define them. After a reconfig the log does, and the lines only
  * give their addresses (`identity/member-address-choice.ts`).
  */
+
 import type { Configuration, ConfigurationRow, Entry } from "@rookery/consensus";
-import { configurationsOf, ENTRY, NO_DISK } from "@rookery/consensus/internal";
+import {
+  configurationsOf,
+  ENTRY,
+  keepsMembers,
+  NO_DISK,
+  newestOf,
+  readMembers,
+  writeMembers,
+} from "@rookery/consensus/internal";
 import type { Transaction } from "@rookery/tree";
+import { configWriteOf, versionText } from "@rookery/tree/internal";
 import { isCallable } from "../../ensemble/addresses.ts";
-import { configWriteOf, membersOf, newestOf, vacatedIn, versionText } from "../../ensemble/config-entry-payload.ts";
+import { membersOf, vacatedIn } from "../../ensemble/config-entry-payload.ts";
 import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
 import { Locations, type Recency } from "../../identity/member-address-choice.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../context.ts";
-import { readMembers, writeMembers } from "../startup/boot.ts";
 
 export class Membership {
   /** The settings, with the current members. Undefined for a standalone server. */
@@ -46,7 +55,7 @@ export class Membership {
   get isChangedByClient(): boolean {
     const { members } = this.base.tree;
     if (members === undefined) return false;
-    const { sessionHigh, sessionLow } = configWriteOf(readMembers(members));
+    const { sessionHigh, sessionLow } = configWriteOf(newestOf(readMembers(members)));
     return sessionHigh !== 0 || sessionLow !== 0;
   }
 
@@ -146,7 +155,7 @@ export class Membership {
   /** Applies a reconfig entry. Returns the transaction that publishes it to clients. */
   apply(entry: Entry, applyTransaction: (transaction: Transaction) => void): Transaction {
     const { tree, logger, stats } = this.base;
-    const configWrite = configWriteOf(entry);
+    const configWrite = configWriteOf(newestOf(entry));
     const begun = entry.kind === ENTRY.reconfig ? entry : tree.members && readMembers(tree.members);
     const isSame = begun !== undefined && keepsMembers(begun);
     // Once the joint configuration is applied, the change is certain. The old members only help to complete it.
@@ -190,15 +199,6 @@ export class Membership {
  */
 export function isChange(row: ConfigurationRow): boolean {
   return !isFirst(newestOf(row));
-}
-
-/**
- * Whether an entry that begins a change leaves the members as they are, and gives a vote to another disk. Clients are
- * not notified of that.
- */
-export function keepsMembers(row: ConfigurationRow): boolean {
-  const [before, next] = configurationsOf(row);
-  return before !== undefined && next !== undefined && versionText(before.version) === versionText(next.version);
 }
 
 /** The servers whose lost disks an entry replaces. A voter that gets its first disk is not among them. */

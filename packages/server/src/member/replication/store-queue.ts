@@ -9,8 +9,8 @@
 import type { Entry, StoreOperation } from "@rookery/consensus";
 import { ENTRY } from "@rookery/consensus/internal";
 import { type Installation, StorageError } from "@rookery/storage";
+import { clusterIdOf } from "@rookery/storage/internal";
 import { NO_CLUSTER } from "../../ensemble/peer-network-interface.ts";
-import { clusterIdOf } from "../startup/boot.ts";
 import type { Driver } from "./replication-context.ts";
 
 /** The pause before a write that found no space is tried again, in milliseconds. */

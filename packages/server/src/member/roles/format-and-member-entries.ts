@@ -1,6 +1,7 @@
 /** What a leader writes to the log about the ensemble itself: its data format, and its members. */
+
 import { FORMAT } from "@rookery/protocol/internal/peer";
-import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
+import { CONFIG_PATH } from "@rookery/tree/internal";
 import { configText } from "../../ensemble/ensemble-text.ts";
 import type { Formats } from "../startup/formats.ts";
 import type { Proposer, ProposerParts } from "./proposer.ts";

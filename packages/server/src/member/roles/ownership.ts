@@ -6,12 +6,14 @@
  * **Invariant**: a session's requests are proposed only after its server has created, resumed or reclaimed it under
  * this leader. So a message for an earlier leader is never proposed.
  */
+
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { MOVE } from "@rookery/tree/internal";
 import type { ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { MemberContext } from "../context.ts";
 import type { Replication } from "../replication/replication.ts";
-import { MOVE, mayReclaim, needsMoveEntry } from "../sessions/failover-rules.ts";
+import { mayReclaim, needsMoveEntry } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
 import type { Proposer } from "./proposer.ts";

@@ -3,13 +3,14 @@
  * answered when the joint configuration has ended. Until then, this leader decides nothing else. Source: ZooKeeper
  * HEAD, PrepRequestProcessor; specification §4.14.
  */
+
 import type { MayReconfigure } from "@rookery/consensus";
 import { ErrorCode, type JuteReader, ProtocolError, type ReconfigRequest } from "@rookery/protocol/client";
 import { reconfigRequest } from "@rookery/protocol/internal";
 import type { Preparer, Requester } from "@rookery/tree";
-import { STAT } from "@rookery/tree/internal";
+import { CONFIG_PATH, STAT } from "@rookery/tree/internal";
 import { changed } from "../../ensemble/change.ts";
-import { CONFIG_PATH, dataOf } from "../../ensemble/config-entry-payload.ts";
+import { dataOf } from "../../ensemble/config-entry-payload.ts";
 import type { Proposal } from "../clients/client.ts";
 import type { MemberContext } from "../context.ts";
 import type { Membership } from "../membership/membership.ts";

@@ -1,10 +1,10 @@
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { Change } from "@rookery/tree";
+import { MOVE } from "@rookery/tree/internal";
 import { describe, expect, it } from "vitest";
 import {
   type Continuity,
   type Event,
-  MOVE,
   mayReclaim,
   mayWrite,
   needsMoveEntry,

@@ -12,20 +12,15 @@
  *   remaining writes again.
  * - K6: a server that cannot know the outcome of a write closes the connection.
  */
-import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
+import { isMove } from "@rookery/tree/internal";
 
 /**
  * The opcode of a forwarded request that reclaims a session. Its body is the sender's epoch and the connection's
  * session timeout, in four bytes each.
  */
 export const RECLAIM = -12;
-/** The entry of a move is this failure. It changes no data, so every reader of logs can skip it. */
-export const MOVE = { type: "failure", code: ErrorCode.SESSIONMOVED } as const;
-
-export function isMove({ change }: Transaction): boolean {
-  return change.type === MOVE.type && change.code === MOVE.code;
-}
 
 // ── A connection ─────────────────────────────────────────────────────────────────────────────────────────────
 

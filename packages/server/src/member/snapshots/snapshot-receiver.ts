@@ -2,14 +2,15 @@
  * Builds the replacement of the state from a leader's chunks, beside the current state, and installs it when it is
  * complete.
  */
+
 import type { Position } from "@rookery/consensus";
+import { readMembers } from "@rookery/consensus/internal";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { type Installation, type StateChange, StorageError } from "@rookery/storage";
 import { INSTALL_BYTES_MAX } from "@rookery/storage/internal";
 import { STATE_TABLES } from "@rookery/tree";
 import type { SnapshotProgress } from "../../ensemble/catch-up-diagnosis.ts";
 import type { Timer } from "../../runtime-interfaces.ts";
-import { readMembers } from "../startup/boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";
 import { CREDITS, type Offer, type Ports, type SnapshotTransport, samePosition } from "./snapshot-transfer.ts";
 

@@ -1,14 +1,12 @@
-/** How members begin: the bootstrap, disks that were lost or restored from an old copy, and what recovery finds. */
-
 import type { EpochRow } from "@rookery/consensus";
-import { ENTRY, encodeEpochStart, GENESIS_ROW } from "@rookery/consensus/internal";
+import { ENTRY, encodeEpochStart, GENESIS_ROW, writeEpochs } from "@rookery/consensus/internal";
 import { chainOf, GENESIS, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
 import { ask, rig } from "../../../test/harness.ts";
 import { SILENT } from "../../logger.ts";
-import { bootOf, configHash, configurationOf, foundersId, readEpochs, writeEpochs } from "./boot.ts";
+import { bootOf, configHash, configurationOf } from "./boot.ts";
 
 const LIFE = { bootId: 1, jitterSeed: 1, vouched: false };
 
@@ -271,17 +269,6 @@ describe("the boot state of the consensus", () => {
   });
 });
 
-describe("the encoding of epoch rows", () => {
-  it("epoch rows survive encoding, up to the largest value of each field", () => {
-    const rows = [
-      { epoch: 0, leader: 0, startIndex: 0 },
-      { epoch: 7, leader: 3, startIndex: 2 ** 48 + 5 },
-      { epoch: 0xffff_ffff, leader: 255, startIndex: Number.MAX_SAFE_INTEGER },
-    ];
-    expect(readEpochs(writeEpochs(rows))).toEqual(rows);
-  });
-});
-
 describe("a configuration", () => {
   const member = { role: "participant" as const, weight: 1, group: 0 };
 
@@ -311,22 +298,5 @@ describe("a configuration", () => {
       ],
     ].map((members) => configHash(configurationOf(members)));
     expect(new Set(hashes).size).toBe(hashes.length);
-  });
-});
-
-describe("the identity of an ensemble", () => {
-  it("the cluster id follows from the initial members' disks", () => {
-    const ids = [
-      [{ sid: 1, nonce: 1 }],
-      [{ sid: 1, nonce: 2 }],
-      [{ sid: 2, nonce: 1 }],
-      [
-        { sid: 1, nonce: 1 },
-        { sid: 2, nonce: 1 },
-      ],
-    ].map(foundersId);
-    for (const id of ids) expect(id).toMatch(/^[0-9a-f]{16}$/);
-    expect(new Set(ids).size).toBe(ids.length);
-    expect(foundersId([{ sid: 1, nonce: 1 }])).toBe(ids[0]);
   });
 });

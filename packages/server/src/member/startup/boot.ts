@@ -9,12 +9,10 @@ import {
   type CoreConfig,
   DEFAULT_LIMITS,
   type EpochRow,
-  type Founder,
   type MemberSpec,
-  type Promises,
   timeoutsOf,
 } from "@rookery/consensus";
-import { ENTRY, GENESIS_ROW, rowOf } from "@rookery/consensus/internal";
+import { ENTRY, readEpochs, readMembers, rowOf, withEpochMembers } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { chainOfFinal, checksumOf } from "@rookery/storage/internal";
 import { dataOf } from "../../ensemble/config-entry-payload.ts";
@@ -68,33 +66,13 @@ export function configHash({ members }: Configuration): number {
   return checksumOf(Buffer.from(text, "utf8"));
 }
 
-/** The identity of an ensemble: 16 hex digits, made from the disks that bootstrapped it. */
-export function foundersId(founders: readonly Founder[]): string {
-  const text = founders.map(({ sid, nonce }) => `${sid} ${nonce}`).join("\n");
-  const half = (salt: string) =>
-    checksumOf(Buffer.from(`${salt}\n${text}`, "utf8"))
-      .toString(16)
-      .padStart(8, "0");
-  return half("ensemble") + half("founders");
-}
-
-/** The ensemble of a disk. A disk that is one of the initial members has none before the bootstrap is complete. */
-export function clusterIdOf({
-  founders,
-  nonce,
-  belongs,
-}: Pick<Promises, "founders" | "nonce" | "belongs">): string | undefined {
-  const isGuest = !founders.some((founder) => founder.nonce === nonce);
-  return founders.length > 0 && (belongs || isGuest) ? foundersId(founders) : undefined;
-}
-
 /** The consensus data that is stored with the state. `Tree` implements it. */
 export interface StoredConsensus {
-  /** The bytes that {@link writeEpochs} made when the state was last committed. */
+  /** The bytes that `writeEpochs` made when the state was last committed. */
   readonly consensus: Uint8Array;
-  /** The bytes that {@link writeMembers} made by then. Undefined unless the ensemble had been changed. */
+  /** The bytes that `writeMembers` made by then. Undefined unless the ensemble had been changed. */
   readonly members?: Uint8Array | undefined;
-  /** The bytes that {@link writeEpochMembers} made by then. */
+  /** The bytes that `writeEpochMembers` made by then. */
   readonly epochMembers?: Uint8Array | undefined;
 }
 
@@ -139,81 +117,4 @@ export async function bootOf(
     epochs,
     configurations,
   };
-}
-
-const MEMBERS_HEAD_BYTES = 17;
-
-/**
- * Encodes the log entry that sets the members: index f64, epoch u32, counter u32, kind u8, all little-endian, and then
- * its payload.
- */
-export function writeMembers({ index, epoch, counter, kind, payload }: ConfigurationRow): Uint8Array {
-  const bytes = Buffer.alloc(MEMBERS_HEAD_BYTES + payload.length);
-  bytes.writeDoubleLE(index, 0);
-  bytes.writeUInt32LE(epoch, 8);
-  bytes.writeUInt32LE(counter, 12);
-  bytes.writeUInt8(kind, 16);
-  bytes.set(payload, MEMBERS_HEAD_BYTES);
-  return bytes;
-}
-
-export function readMembers(bytes: Uint8Array): ConfigurationRow {
-  const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return {
-    index: view.readDoubleLE(0),
-    epoch: view.readUInt32LE(8),
-    counter: view.readUInt32LE(12),
-    kind: view.readUInt8(16),
-    payload: view.subarray(MEMBERS_HEAD_BYTES),
-  };
-}
-
-/**
- * Encodes the members of an epoch start: its index f64, little-endian, and then its payload without the first byte,
- * which is the leader's sid.
- */
-export function writeEpochMembers({ index, payload }: Pick<ConfigurationRow, "index" | "payload">): Uint8Array {
-  const bytes = Buffer.alloc(8 + payload.length - 1);
-  bytes.writeDoubleLE(index, 0);
-  bytes.set(payload.subarray(1), 8);
-  return bytes;
-}
-
-/** The index of the epoch start from which {@link writeEpochMembers} has made these bytes. */
-export function startOfEpochMembers(bytes: Uint8Array | undefined): number | undefined {
-  return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, 8).readDoubleLE(0);
-}
-
-/** Adds the stored members to the epoch whose start recorded them. */
-function withEpochMembers(rows: readonly EpochRow[], bytes: Uint8Array | undefined): EpochRow[] {
-  if (bytes === undefined) return [...rows];
-  const startIndex = startOfEpochMembers(bytes);
-  return rows.map((row) => (row.startIndex === startIndex ? { ...row, members: bytes.subarray(8) } : row));
-}
-
-/** Twelve bytes per row, little-endian: epoch u32, start index u56, leader u8. */
-export function writeEpochs(rows: readonly EpochRow[]): Uint8Array {
-  const bytes = Buffer.alloc(12 * rows.length);
-  for (const [at, { epoch, leader, startIndex }] of rows.entries()) {
-    bytes.writeUInt32LE(epoch, 12 * at);
-    bytes.writeUIntLE(startIndex % 0x1_0000_0000_0000, 12 * at + 4, 6);
-    bytes.writeUInt8(Math.floor(startIndex / 0x1_0000_0000_0000), 12 * at + 10);
-    bytes.writeUInt8(leader, 12 * at + 11);
-  }
-  return bytes;
-}
-
-/** Empty input is a state that was written before epochs were stored. */
-export function readEpochs(bytes: Uint8Array): readonly EpochRow[] {
-  const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (view.length === 0) return [GENESIS_ROW];
-  const rows: EpochRow[] = [];
-  for (let at = 0; at + 12 <= view.length; at += 12) {
-    rows.push({
-      epoch: view.readUInt32LE(at),
-      startIndex: view.readUIntLE(at + 4, 6) + view.readUInt8(at + 10) * 0x1_0000_0000_0000,
-      leader: view.readUInt8(at + 11),
-    });
-  }
-  return rows;
 }

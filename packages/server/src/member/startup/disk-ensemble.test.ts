@@ -2,8 +2,8 @@ import { encodeEpochStart, GENESIS_ROW, rowOf } from "@rookery/consensus/interna
 import type { Lineage } from "@rookery/protocol/peer";
 import { openMemoryEngine } from "@rookery/storage";
 import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
+import { CONFIG_PATH } from "@rookery/tree/internal";
 import { describe, expect, it } from "vitest";
-import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { configurationOf } from "./boot.ts";
 import { firstOwnEpochOf, othersOf, refuseOthersData } from "./disk-ensemble.ts";
 import { withRecordedMembers } from "./migration.ts";

@@ -2,12 +2,13 @@
  * Determines which ensemble a disk's data belongs to. The log names the members, in each epoch's first entry and in
  * reconfig entries. `migration.ts` adds them to old data that lacks them.
  */
+
 import type { Configuration, ConfigurationRow, EpochRow } from "@rookery/consensus";
 import { loggedMembers, quorumSystemOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { type Meta, StorageError } from "@rookery/storage";
 import type { Tree } from "@rookery/tree";
-import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
+import { CONFIG_PATH } from "@rookery/tree/internal";
 import { membersIn } from "../../ensemble/ensemble-text.ts";
 import type { EnsembleMember } from "../../options.ts";
 import { configurationOf } from "./boot.ts";

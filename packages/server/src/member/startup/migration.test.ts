@@ -1,8 +1,17 @@
-import { ENTRY, encodeEpochStart, GENESIS_ROW, membersOfEpoch, rowOf, withVoting } from "@rookery/consensus/internal";
+import {
+  ENTRY,
+  encodeEpochStart,
+  GENESIS_ROW,
+  membersOfEpoch,
+  rowOf,
+  withVoting,
+  writeEpochMembers,
+  writeEpochs,
+} from "@rookery/consensus/internal";
 import { chainOf, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { type Change, encodeTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
-import { configurationOf, rowsOf, writeEpochMembers, writeEpochs } from "./boot.ts";
+import { configurationOf, rowsOf } from "./boot.ts";
 import { migrateState, withVotingFound } from "./migration.ts";
 
 const SIDS = [1, 2, 3];

@@ -7,13 +7,21 @@
  */
 
 import type { EpochRow } from "@rookery/consensus";
-import { ENTRY, encodeConfigurations, formatOfEpoch, membersOfEpoch, withVoting } from "@rookery/consensus/internal";
+import {
+  ENTRY,
+  encodeConfigurations,
+  formatOfEpoch,
+  membersOfEpoch,
+  readEpochs,
+  startOfEpochMembers,
+  withVoting,
+  writeEpochMembers,
+} from "@rookery/consensus/internal";
 import { FORMAT } from "@rookery/protocol/internal/peer";
 import type { Lineage } from "@rookery/protocol/peer";
 import type { Meta, StorageEngine } from "@rookery/storage";
 import type { Tree } from "@rookery/tree";
 import { decodeTransaction } from "@rookery/tree/internal";
-import { readEpochs, startOfEpochMembers, writeEpochMembers } from "./boot.ts";
 import { EPOCHS_SKIPPED, hasHadNoLeader, recordedConfiguration } from "./disk-ensemble.ts";
 import { lineageIn } from "./restore-record.ts";
 

@@ -3,11 +3,11 @@
  * of the consensus, §13.5). The caller then replaces it by an empty one, to which all rules for empty disks apply.
  * **Invariant**: such a disk has no client's write, and has promised nothing to another server.
  */
+
 import { ENTRY, membersOfEpoch, quorumSystemOf } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { Tree, type Znode } from "@rookery/tree";
-import { decodeTransaction, STAT, sessionIdOf } from "@rookery/tree/internal";
-import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
+import { CONFIG_PATH, decodeTransaction, STAT, sessionIdOf } from "@rookery/tree/internal";
 import type { EnsembleOptions, ServerOptions } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { EPOCHS_SKIPPED, recordedMembers } from "./disk-ensemble.ts";
