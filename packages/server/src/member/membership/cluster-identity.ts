@@ -1,9 +1,12 @@
 /** Drives the state machine of cluster identity (`identity/machine.ts`): builds its view, and performs its effects. */
+
 import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
 import type { MemberSpec } from "@rookery/consensus";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
-import { CONFIG_PATH, membersOf } from "../../ensemble/config-entry-payload.ts";
+import { clusterIdOf } from "@rookery/storage/internal";
+import { CONFIG_PATH } from "@rookery/tree/internal";
+import { membersOf } from "../../ensemble/config-entry-payload.ts";
 import {
   type EnsembleGuard,
   FOREIGN,
@@ -32,7 +35,6 @@ import { idIn, type Settings, type View } from "../../identity/state-machine-inp
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../context.ts";
 import type { Replication } from "../replication/replication.ts";
-import { clusterIdOf } from "../startup/boot.ts";
 import { recordedMembers } from "../startup/disk-ensemble.ts";
 import { lineageIn } from "../startup/restore-record.ts";
 import { LastWrite } from "./last-write.ts";
