@@ -26,3 +26,4 @@ export { firstEpoch } from "./incarnation.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked } from "./restore.ts";
 export { memoryStore } from "./store/memory-store.ts";
+export { isSuccessor } from "./lineage.ts";

@@ -21,3 +21,24 @@ export async function readLineage(bytes: AsyncIterable<Uint8Array>, name: string
   }
   return undefined;
 }
+
+interface Ancestry {
+  readonly clusterId: string;
+  readonly lineage?: Lineage | undefined;
+}
+
+/** Whether `one` was restored from the data of `other`, or later than `other` from data of a common source. */
+export function isSuccessor(one: Ancestry, other: Ancestry): boolean {
+  const ancestors = ancestorsOf(one.lineage);
+  if (ancestors.includes(other.clusterId)) return true;
+  const { sources = [], epoch = 0 } = other.lineage ?? {};
+  const isLater = (one.lineage?.epoch ?? 0) > epoch;
+  return isLater && !sources.includes(one.clusterId) && sources.some((id) => ancestors.includes(id));
+}
+
+/** The sources since the last clone. */
+function ancestorsOf(lineage: Lineage | undefined): readonly string[] {
+  // mutation: clone-replaces-nobody
+  if (lineage === undefined || lineage.isClone) return [];
+  return lineage.sources.filter((id) => lineage.originals?.includes(id) !== true);
+}

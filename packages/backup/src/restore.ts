@@ -1,6 +1,6 @@
 /** Restores backups into an empty storage engine, and checks backups without an engine. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { type Intent, rowOfLineage } from "@rookery/server/internal";
+import { type Intent, publishedIn, rowOfLineage } from "@rookery/server/internal";
 import {
   type Installation,
   type LogEntry,
@@ -46,8 +46,8 @@ export interface RestoreOptions {
   /** The data is a copy, as for staging, and never stops its source. */
   readonly isClone?: boolean | undefined;
   /**
-   * The data replaces its source, whose servers stop on any contact with it. With neither option, they stop only if it
-   * serves at the address of one of their voters.
+   * The data replaces its source, whose servers stop on any contact with it. The backup of an ensemble with several
+   * members needs this option or `isClone`.
    */
   readonly replaces?: boolean | undefined;
 }
@@ -87,11 +87,22 @@ export async function restore(
   if (first.hasDiscardedTail !== true) await tail.finish(first.name);
   const { last } = engine.log;
   await replay(engine, last.index);
+  const intent = isClone ? "clone" : replaces ? "replace" : "unsaid";
+  // mutation: restore-needs-intent
+  if (intent === "unsaid" && publishedIn(engine).length > 1) throw withoutIntent(head.clusterId);
   await useNewestFormat(engine);
   await beginIncarnation(engine, last.epoch, clock);
-  await recordSource(engine, head.clusterId, isClone ? "clone" : replaces ? "replace" : "infer");
+  await recordSource(engine, head.clusterId, intent);
   const source = { clusterId: head.clusterId, untilMs: tail.untilMs };
   return { position: positionOf(last), rows, entries: tail.count, isReached: tail.hasAll, source };
+}
+
+function withoutIntent(clusterId: string): BackupError {
+  return new BackupError(
+    "NO_INTENT",
+    `This is a backup of ensemble ${clusterId}, so say what becomes of that ensemble. With --replace (replaces), its servers ` +
+      "stop when they meet the restored one. With --clone (isClone), as for a drill or staging, it goes on.",
+  );
 }
 
 async function restoreIncrement({ name, open }: Part, tail: Tail): Promise<void> {

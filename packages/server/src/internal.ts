@@ -18,7 +18,6 @@ export {
   type PeerNetwork,
 } from "./ensemble/peer-network-interface.ts";
 export { type Loss, type Remedy, textOf } from "./ensemble/remedy.ts";
-export { ancestorsOf, isSuccessor } from "./identity/ensemble-conflict.ts";
 export { SupersededError } from "./identity/operator-messages.ts";
 export { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
 export { changeLimits, LIMITS_PATH, LimitsError, readLimits } from "./limits-document.ts";

@@ -414,9 +414,9 @@ The data directory must be new or empty, except for myid. No server starts from 
 In an ensemble, restore one server and start it. Then start the others with nothing but myid in their data
 directories, and with no log in dataLogDir: they replicate the data from the first.
 
-Without --replace or --clone, the backup's ensemble is replaced only if the restored one serves at the address
-of one of its voters. Without --clone, the command first asks the servers of the backup and of the server.N
-lines, and refuses if one has newer writes, still serves, or is running and cannot be asked.
+The backup of an ensemble needs --replace or --clone. Without --clone, the command first asks the servers of
+the backup and of the server.N lines, and refuses if one has newer writes, still serves, or is running and
+cannot be asked.
 
 Examples:
   rookery restore /backups/ --replace --data-dir /var/lib/rookery

@@ -18,6 +18,7 @@ import { auditServerEvent, openAudit } from "./audit.ts";
 import { includeInReports } from "./diagnostics.ts";
 import { keepExitReasonIn } from "./log.ts";
 import { loadProviders } from "./providers.ts";
+import { canRewriteLines } from "./rewritable-lines.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
 import { printReadyLine } from "./startup-messages.ts";
@@ -71,7 +72,9 @@ export async function serveMember(
     x509Acls,
   };
   const vouched = existsSync(join(directory, INITIALIZE_FILE));
-  const own = ensemble === undefined ? undefined : { ...ensemble, vouched, sasl: peers };
+  // During a takeover the files are ZooKeeper's.
+  const sources = takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined;
+  const own = ensemble && { ...ensemble, vouched, sasl: peers, rewritesLines: canRewriteLines(ensemble, sources) };
   let audit: AuditSink | undefined;
   try {
     audit = await openAudit(values, logger);
@@ -87,8 +90,7 @@ export async function serveMember(
     storageEngine: values.storageEngine,
     stopping: stopping ?? firstSignal(),
     takeover,
-    // During a takeover the files are ZooKeeper's.
-    sources: takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined,
+    sources,
     standaloneSources: ensemble === undefined && takeover === undefined ? configuration.sources : undefined,
     onStarted,
   };
@@ -153,7 +155,7 @@ async function runOnce(
     const opening = { ...engineOptions, folder: directory, tables: STATE_TABLES, stateElsewhere, logger };
     const engine = takeover?.engine ?? (await openOwnData(storageEngine, opening, ensemble, options, logger));
     await keepExitReasonIn(directory, logger);
-    await refuseSuperseded(directory, engine, ensemble?.clusterId);
+    await refuseSuperseded(directory, engine);
     const { tornAt, tornBytes, ...recovery } = engine.recovery;
     logger.info({ code: "STORAGE_READY", folder: directory, ...recovery }, "storage is open");
     if (tornAt !== undefined) {

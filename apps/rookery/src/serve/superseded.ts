@@ -1,5 +1,5 @@
 /**
- * Records in a file that this server's ensemble has stopped because it met one that supersedes it. Without the file, a
+ * Records in a file that this server's ensemble has stopped because it met its recorded replacement. Without the file, a
  * supervisor would restart the server, and it would serve until the two ensembles met again. The file holds the cluster
  * id, and then the message for operators.
  */
@@ -27,12 +27,8 @@ export async function recordSuperseded(directory: string, failure: unknown, logg
   }
 }
 
-/**
- * Closes the engine and rejects with the recorded message, unless the data has been replaced or the operator has chosen
- * this ensemble.
- * @param chosen - The setting `clusterId`.
- */
-export async function refuseSuperseded(directory: string, engine: StorageEngine, chosen?: string): Promise<void> {
+/** Closes the engine and rejects with the recorded message, unless the directory has other data now. */
+export async function refuseSuperseded(directory: string, engine: StorageEngine): Promise<void> {
   const path = join(directory, FILE);
   const text = await readFile(path, "utf8").catch((error: unknown) => {
     if (codeOf(error) !== "ENOENT") throw error;
@@ -41,7 +37,7 @@ export async function refuseSuperseded(directory: string, engine: StorageEngine,
   const [clusterId, message] = (/^.+\n.+\n/.test(text) ? text : fallbackRecordOf(engine)).split("\n");
   // A server without a vote has no cluster id in its metadata.
   const isSame = engine.meta.clusterId === clusterId || (!engine.meta.belongs && engine.meta.founders.length > 0);
-  if (!isSame || chosen === clusterId) return rm(path);
+  if (!isSame) return rm(path);
   await engine.close();
   throw Object.assign(new Error(message), { code: "superseded" });
 }

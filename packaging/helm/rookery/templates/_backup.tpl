@@ -109,9 +109,7 @@ spec:
   args:
     {{- include "rookery.founderArgs" . | nindent 4 }}
     - {{ $restore.from | default $target | required "restore.enabled needs restore.from, backup.bucket or backup.claimName" | quote }}
-    {{- if $restore.clone }}
-    - --clone
-    {{- end }}
+    - {{ if $restore.clone }}--clone{{ else }}--replace{{ end }}
     {{- with $restore.toTime }}
     - {{ printf "--to-time=%s" . | quote }}
     {{- end }}

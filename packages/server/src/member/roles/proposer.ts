@@ -17,6 +17,7 @@ import { mayWrite } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { PASSWORD_BYTES } from "../sessions/passwords.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
+import type { ClusterIdentity } from "../membership/cluster-identity.ts";
 import { Reconfigurer, requestIn } from "./reconfigurer.ts";
 import { Sequences } from "./sequence-overflow-monitor.ts";
 import { freesSpace } from "./space-freeing.ts";
@@ -30,6 +31,7 @@ export interface ProposerParts {
   readonly base: MemberContext;
   readonly replication: Replication;
   readonly membership: Membership;
+  readonly identity: Pick<ClusterIdentity, "objectionTo"> | undefined;
   readonly inFlight: InFlight;
   readonly sessions: Sessions;
 }
@@ -83,7 +85,7 @@ export class Proposer {
         hard ? "a write was refused by a quota" : "a soft quota is exceeded",
       );
     });
-    this.reconfiguring = new Reconfigurer(base, replication, membership);
+    this.reconfiguring = new Reconfigurer(base, replication, membership, parts.identity);
     this.appliedMin = replication.core.last.index;
   }
 

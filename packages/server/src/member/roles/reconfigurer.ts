@@ -13,6 +13,7 @@ import { changed } from "../../ensemble/change.ts";
 import { dataOf } from "../../ensemble/config-entry-payload.ts";
 import type { Proposal } from "../clients/client.ts";
 import type { MemberContext } from "../context.ts";
+import type { ClusterIdentity } from "../membership/cluster-identity.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { Replication } from "../replication/replication.ts";
 import { configurationOf } from "../startup/boot.ts";
@@ -33,6 +34,7 @@ export class Reconfigurer {
     private readonly base: MemberContext,
     private readonly replication: Replication,
     private readonly membership: Membership,
+    private readonly identity: Pick<ClusterIdentity, "objectionTo"> | undefined,
   ) {}
 
   /** Whether a change is under way that this leader has begun. */
@@ -79,6 +81,9 @@ export class Reconfigurer {
     // would be rejected.
     const rejection = membership.rejectionReason(members);
     if (rejection !== undefined) return refuse(ErrorCode.BADARGUMENTS, rejection);
+    const outgrown = this.identity?.objectionTo(members);
+    // mutation: reconfig-keeps-lines-a-quorum
+    if (outgrown !== undefined) return refuse(ErrorCode.BADARGUMENTS, outgrown);
     const { members: specs } = configurationOf(members);
     const may = replication.mayReconfigure(specs);
     if (may !== "yes") return refuse(...REFUSALS[may]);
