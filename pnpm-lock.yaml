@@ -196,6 +196,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -418,6 +421,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -495,6 +501,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -914,6 +923,9 @@ importers:
         specifier: workspace:*
         version: link:../zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -939,6 +951,9 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -991,6 +1006,9 @@ importers:
 
   tools/behaviour:
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -1055,6 +1073,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
@@ -1158,6 +1179,9 @@ importers:
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1217,6 +1241,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit

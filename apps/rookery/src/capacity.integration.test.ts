@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type MultiOperation, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { RawClient } from "@rookery/testkit/client";
 import { freePort } from "@rookery/testkit/ports";
 import { run } from "@rookery/testkit/process";
@@ -43,7 +43,7 @@ describe("the capacity page", { timeout: 300_000 }, () => {
   it("the manual's capacity formula bounds the state for the worst znode sizes and insertion orders", async () => {
     const [, factor, overhead] = (/up to ([\d.]+) × \(data \+ name \+ (\d+) bytes\)/.exec(MANUAL) ?? []).map(Number);
     const { server } = await started();
-    const chance = new Chance(1);
+    const chance = stream(1);
     const ratios: Record<string, number> = {};
     // The worst cases: half-empty leaves, one row in a leaf that two would nearly fill, and values just too large for a
     // leaf or a page.

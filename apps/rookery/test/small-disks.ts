@@ -9,7 +9,7 @@ import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ErrorCode, type MultiOperation, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { killAtExit } from "@rookery/testkit/cleanup";
 import { RawClient } from "@rookery/testkit/client";
 import { freePort } from "@rookery/testkit/ports";
@@ -41,7 +41,7 @@ export interface Round {
 }
 
 export function roundOf(seed: number): Round {
-  const chance = Chance.stream(seed, "round");
+  const chance = stream(seed, "round");
   return {
     znodeBytes: chance.one(SIZES),
     stallsBackup: chance.happens(0.5),
@@ -57,7 +57,7 @@ export class SmallDisks {
   #servers: readonly Server[] = [];
   #away: Server | undefined;
   #client: RawClient | undefined;
-  #chance = new Chance(0);
+  #chance = stream(0);
 
   /** @param volumes - With 2, each server has its log on a volume of its own. */
   async start(directory: string, type: FileSystem, volumes: number): Promise<this> {
@@ -90,7 +90,7 @@ export class SmallDisks {
     seed: number,
     { znodeBytes, stallsBackup, losesFollower, kill, killsCompacting }: Round = roundOf(seed),
   ): Promise<void> {
-    this.#chance = Chance.stream(seed, "choices");
+    this.#chance = stream(seed, "choices");
     const batches = await this.#fill(znodeBytes);
     if (kill === "full") await this.#restartOne();
     // A third of the data goes. What is left does not fit on a disk twice.

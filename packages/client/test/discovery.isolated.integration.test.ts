@@ -1,6 +1,6 @@
 /** How a client finds its servers and moves among them. In these tests the system resolver resolves no name. */
 import { startTestGate, startTestServer, type TestServer } from "@rookery/server/testing";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { connectIn } from "../src/client.ts";
 import { type Environment, realEnvironment } from "../src/environment.ts";
@@ -85,9 +85,9 @@ describe("SRV records", () => {
   });
 
   it("SRV records distribute clients by weight", () => {
-    const chance = new Chance(1);
+    const chance = stream(1);
     const hosts = [1, 3, 0].map((weight) => ({ host: "h", port: 1, weight }));
-    const firsts = Array.from({ length: 4000 }, () => byWeight(hosts, () => chance.fraction())[0]?.weight);
+    const firsts = Array.from({ length: 4000 }, () => byWeight(hosts, () => chance.unit())[0]?.weight);
     expect(hosts.map(({ weight }) => Math.round(firsts.filter((one) => one === weight).length / 200))).toEqual([
       5, 15, 0,
     ]);

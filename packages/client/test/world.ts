@@ -6,7 +6,7 @@
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { connectRequest, connectResponse, FrameSplitter, JuteReader, OpCode, Xid } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { frame as frameOf } from "@rookery/testkit/client";
 import type { Environment, Timer } from "../src/environment.ts";
 import { suspendAwareClock } from "../src/session/clock.ts";
@@ -55,7 +55,7 @@ export class World {
 
   constructor(timeoutMs: number, seed: number) {
     this.timeoutMs = timeoutMs;
-    const chance = new Chance(seed);
+    const chance = stream(seed);
     this.environment = {
       nowMs: suspendAwareClock(
         () => this.nowMs - this.sleptMs,
@@ -63,7 +63,7 @@ export class World {
       ),
       after: (ms, act) => this.after(ms, act),
       afterInput: (act) => void this.afterInputs.push(act),
-      random: () => chance.fraction(),
+      random: () => chance.unit(),
       resolve: async (host) => [host],
       serversOf: async () => [],
       dial: () => this.dial(),

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@rookery/client";
 import type { TestGate } from "@rookery/server/testing";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import { OPCODE, type RecipeServer } from "./world.ts";
 
 const OPCODES = Object.values(OPCODE);
@@ -16,7 +16,7 @@ const SILENCE_MS = 60;
 export async function injectFaults(
   server: RecipeServer,
   clients: readonly Client[],
-  chance: Chance,
+  chance: Stream,
   signal: AbortSignal,
 ): Promise<void> {
   const faults: (() => Promise<unknown> | undefined)[] = [
@@ -27,25 +27,25 @@ export async function injectFaults(
     () => endSession(server, chance.one(clients)),
     async () => {
       server.pause();
-      await sleep(chance.fraction() * SILENCE_MS);
+      await sleep(chance.unit() * SILENCE_MS);
       server.resume();
     },
     () => breakOneWay(server, chance, SILENCE_MS),
-    async () => server.delayReplies(Math.floor(chance.fraction() * 5)),
+    async () => server.delayReplies(Math.floor(chance.unit() * 5)),
   ];
   while (!signal.aborted) {
     await chance.one(faults)();
-    await sleep(chance.fraction() * PAUSE_MS);
+    await sleep(chance.unit() * PAUSE_MS);
   }
   server.heal();
 }
 
 /** Holds back one direction of the connection for up to `ms`, and then both directions for up to `ms` more. */
-export async function breakOneWay(gate: Pick<TestGate, "pause" | "resume">, chance: Chance, ms: number): Promise<void> {
+export async function breakOneWay(gate: Pick<TestGate, "pause" | "resume">, chance: Stream, ms: number): Promise<void> {
   gate.pause(chance.one(["requests", "replies"]));
-  await sleep(chance.fraction() * ms);
+  await sleep(chance.unit() * ms);
   gate.pause();
-  await sleep(chance.fraction() * ms);
+  await sleep(chance.unit() * ms);
   gate.resume();
 }
 

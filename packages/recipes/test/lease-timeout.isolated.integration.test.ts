@@ -56,16 +56,16 @@ async function injectFaults({ link, chance, sleep }: Scene): Promise<void> {
     chance.one([
       () => link.stall(way(), ms),
       () => outage(link, ms),
-      () => link.delay(way(), Math.min(ms, chance.between(0, 19_000))),
+      () => link.delay(way(), Math.min(ms, chance.uniform(0, 19_000))),
     ])();
   for (let count = chance.below(4); count > 0; count--) {
-    fault(chance.between(0, 15_000));
-    await sleep(chance.between(0, 20_000));
+    fault(chance.uniform(0, 15_000));
+    await sleep(chance.uniform(0, 20_000));
   }
-  fault(chance.between(15_000, 60_000));
-  await sleep(chance.between(0, 20_000));
+  fault(chance.uniform(15_000, 60_000));
+  await sleep(chance.uniform(0, 20_000));
   link.stall("requests", FOREVER_MS);
-  await sleep(chance.between(0, 20_000));
+  await sleep(chance.uniform(0, 20_000));
   if (chance.below(2) === 0) {
     link.reset();
   }
@@ -78,9 +78,9 @@ async function keepBusy({ link, chance, sleep }: Scene, until: Promise<unknown>)
     isOver = true;
   });
   while (!isOver) {
-    const ms = chance.between(0, 9500);
+    const ms = chance.uniform(0, 9500);
     link.busy(ms);
-    await sleep(ms + chance.between(2, 500));
+    await sleep(ms + chance.uniform(2, 500));
   }
 }
 

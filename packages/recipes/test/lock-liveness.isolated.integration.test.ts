@@ -117,7 +117,7 @@ describe("overload", () => {
   it("clients that each call once keep an overloaded mutex serving with the README's jitter", () =>
     inVirtualTime(SEED, async (world) => {
       const best = await bestRate(world, KINDS.mutex, 6);
-      const timeoutMs = () => TIMEOUT_MS * world.chance.between(0.5, 1);
+      const timeoutMs = () => TIMEOUT_MS * world.chance.uniform(0.5, 1);
       const rate = await offer(world, KINDS.mutex, { clients: Number.POSITIVE_INFINITY, rate: 4 * best, timeoutMs });
       expect(rate).toBeGreaterThan(best / 2);
     }));

@@ -41,7 +41,7 @@ export async function checkWinners({ client, chance, sleep }: VirtualWorld, kind
   await clients[0]?.create("/keys");
   for (let key = 0; key < keys; key++) {
     const attempt = async (caller: number) => {
-      await sleep(chance.between(0, 4 * ROUND_TRIP_MS));
+      await sleep(chance.uniform(0, 4 * ROUND_TRIP_MS));
       return kind.lock(clients[caller % clients.length] as Client, `/keys/${key}`, caller).tryAcquire();
     };
     const leases = (await Promise.all(times(9, attempt))).filter((lease) => lease !== undefined);
@@ -57,7 +57,7 @@ export async function checkTidying({ client, chance, sleep }: VirtualWorld, kind
   let deletions = 0;
   let isOver = false;
   const tidying = async () => {
-    for (; !isOver; await sleep(chance.between(0, 12 * ROUND_TRIP_MS))) {
+    for (; !isOver; await sleep(chance.uniform(0, 12 * ROUND_TRIP_MS))) {
       for (const znode of kind.znodes)
         await tidy.delete(`/key${znode}`).then(
           () => deletions++,
@@ -104,7 +104,7 @@ export async function offer({ client, chance, sleep }: VirtualWorld, kind: Kind,
     if (lease !== undefined) await meter.hold(lease);
   };
   const calls: Promise<void>[] = [];
-  for (; !meter.isOver; await sleep(chance.between(0, 2000 / rate))) calls.push(call(calls.length));
+  for (; !meter.isOver; await sleep(chance.uniform(0, 2000 / rate))) calls.push(call(calls.length));
   await Promise.all(calls);
   return meter.rate;
 }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@rookery/client";
 import { startTestGate } from "@rookery/server/testing";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { expect, it, onTestFinished } from "vitest";
 import { breakOneWay } from "./faults.ts";
 import { GUARANTEES } from "./promises.ts";
@@ -40,13 +40,13 @@ it(`leases stay exclusive during one-way partitions (seed ${SEED})`, { timeout: 
     for (; !over.signal.aborted; await sleep(10)) await other.set("/busy", "");
   })();
   const kept = HELD.map((name, at) =>
-    GUARANTEES[name]?.({ clients, chance: new Chance(SEED + at), workMs: 2 * SESSION_MS, over: over.signal }),
+    GUARANTEES[name]?.({ clients, chance: stream(SEED + at), workMs: 2 * SESSION_MS, over: over.signal }),
   );
   const results = Promise.allSettled(kept);
-  const chance = new Chance(SEED);
+  const chance = stream(SEED);
   for (let count = 0; count < BREAKS; count++) {
     await breakOneWay(chance.one(gates), chance, 1.5 * SESSION_MS);
-    await sleep(chance.fraction() * SESSION_MS);
+    await sleep(chance.unit() * SESSION_MS);
   }
   over.abort();
   await writing;

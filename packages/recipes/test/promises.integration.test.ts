@@ -4,7 +4,7 @@
  * takes a new one and names it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { expect, it } from "vitest";
 import { injectFaults } from "./faults.ts";
 import { GUARANTEES } from "./promises.ts";
@@ -24,11 +24,11 @@ it(`every recipe keeps its guarantees under random faults (seed ${SEED})`, {
   const { server, client } = await worldOfTest();
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => client()));
   const over = new AbortController();
-  const chance = new Chance(SEED);
+  const chance = stream(SEED);
   const pending = new Set(Object.keys(GUARANTEES));
   const kept = Object.entries(GUARANTEES).map(async ([name, promise], at) => {
     try {
-      await promise({ clients, chance: new Chance(SEED + at + 1), over: over.signal });
+      await promise({ clients, chance: stream(SEED + at + 1), over: over.signal });
     } catch (cause) {
       throw new Error(name, { cause });
     } finally {

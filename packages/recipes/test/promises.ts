@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError, retry, type SessionState } from "@rookery/client";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import {
   AtomicValue,
   Config,
@@ -34,7 +34,7 @@ import {
 
 export interface Work {
   readonly clients: readonly Client[];
-  readonly chance: Chance;
+  readonly chance: Stream;
   /** How long work under a lease takes at most, ms. Default 5. */
   readonly workMs?: number | undefined;
   /** Aborted when the faults have ended and no more work is to be started. */
@@ -99,7 +99,7 @@ class Holders {
     if (this.most === 1)
       must(lease.token > this.last, `tokens of ${this.what} ascend: ${lease.token} after ${this.last}`);
     this.last = lease.token;
-    await sleep(chance.fraction() * workMs);
+    await sleep(chance.unit() * workMs);
     this.held.delete(lease);
   }
 }
@@ -139,7 +139,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     let isWriting = false;
     await repeat(work, async (client) => {
       const lock = new ReadWriteLock(client, "/rw");
-      if (work.chance.fraction() < 0.6)
+      if (work.chance.unit() < 0.6)
         await lock.read.withLock(
           ({ signal }) => must(signal.aborted || !isWriting, "nobody reads while one writes"),
           within,
@@ -234,7 +234,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
       unsure.add(item);
       await open(client).offer(item, within);
       unsure.delete(item);
-      await sleep(chance.fraction() * 3);
+      await sleep(chance.unit() * 3);
     });
     const take = async () => {
       for (;;) {
@@ -275,7 +275,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
       open(client).consume(async (item, { signal }) => {
         must(signal.aborted || working.get(item)?.aborted !== false, `one works on ${item}`);
         working.set(item, signal);
-        await sleep(work.chance.fraction() * 3);
+        await sleep(work.chance.unit() * 3);
         if (working.get(item) === signal) working.delete(item);
         done.add(item);
       }, stop),
@@ -327,7 +327,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     let raised = 0;
     let unsure = 0;
     await repeat(work, async (_client, at) => {
-      await shared[at]?.set(`${chance.fraction()}`, within);
+      await shared[at]?.set(`${chance.unit()}`, within);
       unsure++;
       await configs[at]?.update("size", (size) => size + 1, within);
       unsure--;
@@ -398,7 +398,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     const note = (id: string, end: string) => ends.set(id, (ends.get(id) ?? new Set()).add(end));
     const participants = ["one", "two"].map((name, at) => {
       const prepare = () => {
-        if (chance.fraction() < 0.2) throw new Error("no");
+        if (chance.unit() < 0.2) throw new Error("no");
       };
       const commit = ({ id }: { readonly id: string }) => void note(id, "commit");
       const rollback = ({ id }: { readonly id: string }) => void note(id, "abort");

@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect, isCoordinationError } from "@rookery/client";
 import { startTestEnsemble, startTestGate, type TestEnsemble, type TestGate } from "@rookery/server/testing";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { expect, it, onTestFinished } from "vitest";
 import { type Lease, type Lock, Locks, Mutex, ReadWriteLock } from "../src/index.ts";
 import { ifExists } from "../src/support/calls.ts";
@@ -45,11 +45,11 @@ it.runIf(canRestart)(
     const resources = new Resources();
     let isOver = false;
     const callers = [...processes, ...processes].map(async (caller, at) => {
-      const chance = Chance.stream(SEED, `caller ${at}`);
-      for (; !isOver; await sleep(chance.between(0, 20))) await call(caller, chance, resources);
+      const chance = stream(SEED, `caller ${at}`);
+      for (; !isOver; await sleep(chance.uniform(0, 20))) await call(caller, chance, resources);
     });
     const faults = async () => {
-      const chance = Chance.stream(SEED, "faults");
+      const chance = stream(SEED, "faults");
       for (let count = 0; count < FAULTS && !isOver; count++) {
         await inject(ensemble, chance.one(processes), chance, resources);
         const before = resources.grants;
@@ -69,7 +69,7 @@ it.runIf(canRestart)(
   },
 );
 
-async function call({ client }: Process, chance: Chance, resources: Resources): Promise<void> {
+async function call({ client }: Process, chance: Stream, resources: Resources): Promise<void> {
   const shared = `${chance.below(3)}`;
   const lock = chance.one<Lock>([
     new Mutex(client, `/shared/${shared}`),
@@ -91,9 +91,9 @@ async function call({ client }: Process, chance: Chance, resources: Resources): 
   if (lease === undefined) return;
   expect(isLate, `a late grant, with seed ${SEED}`).toBe(false);
   resources.onGrant(lock.path, lease);
-  await sleep(chance.between(0, 5));
+  await sleep(chance.uniform(0, 5));
   if (chance.below(20) === 0) {
-    blockEventLoop(chance.between(0, 30));
+    blockEventLoop(chance.uniform(0, 30));
   }
   await lease.release();
 }
@@ -120,7 +120,7 @@ class Resources {
 }
 
 /** Takes a lock, and never releases it before another client has got it: a link fails until the session expires. */
-async function outlastSession({ client, gates }: Process, chance: Chance, resources: Resources) {
+async function outlastSession({ client, gates }: Process, chance: Stream, resources: Resources) {
   const mutex = new Mutex(client, `/shared/${chance.below(3)}`);
   const lease = await mutex.acquire();
   resources.onGrant(mutex.path, lease);
@@ -140,12 +140,12 @@ async function outlastSession({ client, gates }: Process, chance: Chance, resour
   await lease.release();
 }
 
-async function inject(ensemble: TestEnsemble, victim: Process, chance: Chance, resources: Resources): Promise<void> {
+async function inject(ensemble: TestEnsemble, victim: Process, chance: Stream, resources: Resources): Promise<void> {
   const { servers } = ensemble;
   const server = chance.one(servers);
   const restart = async (target: typeof server) => {
     await target.kill();
-    await sleep(chance.between(0, 100));
+    await sleep(chance.uniform(0, 100));
     await target.start();
   };
   const loseReply = () => void server.loseNextReply({ opcode: chance.one(OPCODES) }).catch(() => {});

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@rookery/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { GUARANTEES } from "./promises.ts";
 
 const [connectString = "", sessionMs = "", seed = "", endMs = ""] = process.argv.slice(2);
@@ -14,7 +14,7 @@ const over = new AbortController();
 const open = new Map<string, string>(Object.keys(GUARANTEES).map((name) => [name, "has not come to an end"]));
 const kept = Object.entries(GUARANTEES).map(async ([name, promise], at) => {
   try {
-    await promise({ clients, chance: new Chance(Number(seed) + at), over: over.signal });
+    await promise({ clients, chance: stream(Number(seed) + at), over: over.signal });
     open.delete(name);
   } catch (error) {
     open.set(name, (error as Error).stack ?? String(error));

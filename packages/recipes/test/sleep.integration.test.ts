@@ -4,8 +4,8 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { stream } from "@rookery/stage/chance";
 import { compile } from "@rookery/stage/compile";
-import { Chance } from "@rookery/testkit/chance";
 import { start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished } from "vitest";
 import { canRestart, worldOfTest } from "./world.ts";
@@ -31,9 +31,9 @@ it.runIf(canRestart)(
     onTestFinished(() => void child.kill());
     const line = async () => (await child.waitFor(/(.*)\n/))[1] as string;
     expect(await line()).toBe("busy");
-    const chance = new Chance(SEED);
+    const chance = stream(SEED);
     for (let count = 0; count < SLEEPS; count++) {
-      await sleep(chance.fraction() * AWAKE_MS);
+      await sleep(chance.unit() * AWAKE_MS);
       child.signal("SIGSTOP");
       await sleep(SESSION_MS);
       // Its ephemerals go with its sessions.

@@ -11,7 +11,7 @@ import { type Client, connect } from "@rookery/client";
 import { STATE_TABLES } from "@rookery/server";
 import { DEFAULT_OPTIONS, Member, openMemoryEngine, type Runtime, SILENT } from "@rookery/server/internal";
 import { Clock, timersOn } from "@rookery/stage";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { onTestFinished } from "vitest";
 
 interface Limits {
@@ -48,7 +48,7 @@ interface LinkState {
 }
 
 export interface VirtualWorld {
-  readonly chance: Chance;
+  readonly chance: Stream;
   /** A client whose round trips take this long on average. Each direction varies by `jitter`, a share of that. */
   client(roundTripMs: number, jitter?: number, options?: Limits): Promise<Client>;
   linkOf(client: Client): Link;
@@ -75,8 +75,8 @@ export async function inVirtualTime<T>(
     after,
     every,
   };
-  const network = Chance.stream(seed, "network");
-  const random = Chance.stream(seed, "random");
+  const network = stream(seed, "network");
+  const random = stream(seed, "random");
   const links: LinkState[] = [];
   const linksByClient = new Map<Client, LinkState>();
   let busyUntilMs = 0;
@@ -97,7 +97,7 @@ export async function inVirtualTime<T>(
     [globalThis, "clearTimeout", (timer?: { stop?(): void }) => timer?.stop?.()],
     [performance, "now", () => clock.now + blockedMs],
     [Date, "now", runtime.wallMs],
-    [Math, "random", () => random.fraction()],
+    [Math, "random", () => random.unit()],
     // A client's port is the number of its link.
     [net, "connect", ({ port }: { port: number }) => dial(member, clock, port, links[port - 1] as LinkState)],
   ]);
@@ -109,10 +109,10 @@ export async function inVirtualTime<T>(
       { ...ports, bootId: 1, secret: new Uint8Array(32), jitterSeed: seed },
     );
     return act({
-      chance: Chance.stream(seed, "load"),
+      chance: stream(seed, "load"),
       client(roundTripMs, jitter = 0.2, limits) {
         const link: LinkState = {
-          latencyMs: () => (roundTripMs / 2) * network.between(1 - jitter, 1 + jitter),
+          latencyMs: () => (roundTripMs / 2) * network.uniform(1 - jitter, 1 + jitter),
           stalledUntilMs: { requests: 0, replies: 0 },
           delayMs: { requests: 0, replies: 0 },
           busyUntilMs: 0,

@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { stream } from "@rookery/stage/chance";
 import { compile } from "@rookery/stage/compile";
 import { start } from "@rookery/testkit/process";
 import { testDirectory } from "@rookery/testkit/vitest";
@@ -37,7 +38,7 @@ describe("kill -9 under load", () => {
     timeout: 180_000,
   }, async () => {
     const seed = 4711;
-    const random = lcg(seed);
+    const random = seededRandom(seed);
     let acked = 0;
     let chain = 0;
     let committed = 0;
@@ -98,7 +99,7 @@ describe("kill -9 during installations", () => {
     timeout: 180_000,
   }, async () => {
     const seed = 815;
-    const random = lcg(seed);
+    const random = seededRandom(seed);
     let last = 0;
     let applied = 0;
     let installations = 0;
@@ -193,10 +194,7 @@ describe("a second process", () => {
   });
 });
 
-function lcg(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fff_ffff;
-    return Math.floor((state / 0x8000_0000) * below);
-  };
+function seededRandom(seed: number): (below: number) => number {
+  const chance = stream(seed);
+  return (below) => chance.below(below);
 }

@@ -4,9 +4,9 @@
  */
 import { cpSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { GENESIS, type LogEntry, type StateChange, type StorageEngine, StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Call, type Fault, IoFaults } from "../test/io-faults.ts";
@@ -285,7 +285,7 @@ async function failCall(
   work: Work,
   subject: Subject,
   target: Call | undefined,
-  chance: Chance,
+  chance: Stream,
 ): Promise<Fault | undefined> {
   await (work.prepare ?? ((opened: Subject) => opened.open()))(subject);
   faults.arm(target, chance);
@@ -336,13 +336,11 @@ describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O c
       for (const [label, target] of targets) {
         const subject = new Subject(join(directory, "subject"));
         copy(prepared.directory, subject.directory);
-        const fault = await failCall(work, subject, target, Chance.stream(seed, `${name} ${label}`)).catch(
-          async (cause) => {
-            faults.disarm();
-            await subject.close();
-            throw new Error(`${label}: ${JSON.stringify(faults.fault)}`, { cause });
-          },
-        );
+        const fault = await failCall(work, subject, target, stream(seed, `${name} ${label}`)).catch(async (cause) => {
+          faults.disarm();
+          await subject.close();
+          throw new Error(`${label}: ${JSON.stringify(faults.fault)}`, { cause });
+        });
         expect(unhandled, JSON.stringify(fault)).toEqual([]);
         if (fault !== undefined) failed.add(fault.call);
         for (const made of faults.calls)

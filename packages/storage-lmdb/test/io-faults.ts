@@ -10,7 +10,7 @@
  * being exchanged.
  */
 import * as fs from "node:fs";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import type { RootDatabase } from "lmdb";
 import type { File, Files } from "../src/directory/files.ts";
 
@@ -32,13 +32,13 @@ export class IoFaults {
   readonly openPaths: string[] = [];
   /** The calls since {@link arm}, up to the fault. */
   calls: Call[] = [];
-  #armed: { readonly target: Call | undefined; readonly chance: Chance } | undefined;
+  #armed: { readonly target: Call | undefined; readonly chance: Stream } | undefined;
 
   /**
    * Without a `target`, calls are only recorded. `chance` chooses the error, and how much of the failing call takes
    * effect.
    */
-  arm(target: Call | undefined, chance: Chance): void {
+  arm(target: Call | undefined, chance: Stream): void {
     this.fault = undefined;
     this.calls = [];
     this.#armed = { target, chance };

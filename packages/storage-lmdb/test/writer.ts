@@ -2,14 +2,16 @@
  * Writes to a directory as fast as it can until it is killed, and prints what was acknowledged, one line each:
  * `open <last> <applied>`, `ack <index> <chain>`, `commit <index>`. Arguments: directory, seed.
  */
+
 import { writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { stream } from "@rookery/stage/chance";
 import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
 import { realFiles } from "../src/directory/files.ts";
 import { type Files, openLmdbEngine } from "../src/index.ts";
 
 const [directory, seed] = process.argv.slice(2) as [string, string];
-let state = Number(seed) | 0;
+const chance = stream(Number(seed));
 
 const say = (line: string): void => void writeSync(1, `${line}\n`);
 /**
@@ -52,8 +54,8 @@ let committing = false;
 for (;;) {
   const entries: LogEntry[] = [];
   let previous: LogPosition = log.last;
-  for (let n = random(overlaps ? 2 : 30); n >= 0; n--) {
-    const payload = Buffer.alloc(!overlaps && random(10) === 0 ? random(9000) : random(300), n);
+  for (let n = chance.below(overlaps ? 2 : 30); n >= 0; n--) {
+    const payload = Buffer.alloc(!overlaps && chance.below(10) === 0 ? chance.below(9000) : chance.below(300), n);
     const entry = { index: previous.index + 1, epoch: 1, counter: previous.index + 1, kind: TRANSACTION, payload };
     previous = { ...entry, chain: chainOf(previous.chain, entry) };
     entries.push(previous as LogEntry);
@@ -67,7 +69,7 @@ for (;;) {
     committing = true;
     void commit(last);
   });
-  if (random(4) === 0) await appended;
+  if (chance.below(4) === 0) await appended;
   else await new Promise(setImmediate);
   if (log.last.index - log.durableIndex > 2000) await appended;
 }
@@ -83,9 +85,4 @@ async function commit(applied: LogPosition): Promise<void> {
   say(`commit ${applied.index}`);
   await log.trim(applied.index - 500);
   committing = false;
-}
-
-function random(below: number): number {
-  state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fff_ffff;
-  return Math.floor((state / 0x8000_0000) * below);
 }

@@ -1,3 +1,4 @@
+import { stream } from "@rookery/stage/chance";
 import { describe, expect, it } from "vitest";
 import { type Watcher, WatchManager } from "./watches.ts";
 
@@ -49,13 +50,9 @@ function server() {
   return { watches, finish, client: (name: string) => new Client(name, watches) };
 }
 
-/** A linear congruential generator, so that a seed replays. */
 function randomOf(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
-  };
+  const chance = stream(seed);
+  return (below) => chance.below(below);
 }
 
 describe("the memory for watches", () => {

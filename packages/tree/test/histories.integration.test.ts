@@ -3,7 +3,7 @@
  * transactions, so every reader meets a znode in every place: in a memtable, in an object, in the engine, or in all.
  */
 import { JuteReader } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { describe, expect, it } from "vitest";
 import { pageByCreation } from "../src/children/creation-page.ts";
 import type { Listed } from "../src/children/listing.ts";
@@ -28,7 +28,7 @@ interface Plain {
 }
 
 class History {
-  private readonly chance: Chance;
+  private readonly chance: Stream;
   private readonly member: Member;
   /** It applies the same transactions, commits at other times, and keeps every change in an object. */
   private readonly reference = new Member();
@@ -38,7 +38,7 @@ class History {
   private readers: Generator<undefined, void>[] = [];
 
   constructor(seed: number) {
-    this.chance = Chance.stream(seed, "history");
+    this.chance = stream(seed, "history");
     const cacheBytesMax = this.chance.one([0, 3000, 1 << 20]);
     const childrenHeldMax = this.chance.one([0, 1, 2, 100]);
     this.member = new Member({ tree: { cacheBytesMax, childrenHeldMax, step: this.chance.one([1, 1, 3]) } });
@@ -58,7 +58,7 @@ class History {
     const { chance, member } = this;
     const commitShare = chance.one([0.1, 0.3, 0.5]);
     for (let left = 400; left > 0; left--) {
-      const share = chance.fraction();
+      const share = chance.unit();
       if (chance.happens(commitShare)) await this.commit.next();
       else if (share < 0.6) {
         this.propose(share < 0.45 ? this.ask() : { op: "multi", asks: [this.ask(), this.ask()] });

@@ -1,10 +1,10 @@
 /** Seeded corruption of messages, so that a run that found something can be run again. */
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 
 const LURES = [0, 1, -1, -2, 2, 4, 21, 99, 0x7fffffff, -0x80000000, 0xfffff, 1_000_000, 0x01000000];
 
 /** A valid message with random corruption, which may leave it unchanged. */
-export function mutate(chance: Chance, valid: Buffer): Buffer {
+export function mutate(chance: Stream, valid: Buffer): Buffer {
   let bytes = Buffer.from(valid);
   const changes = chance.below(4);
   for (let change = 0; change < changes; change++) {

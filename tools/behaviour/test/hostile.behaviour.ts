@@ -1,6 +1,6 @@
 /** Clients that are broken, rude or hostile, and what they must not do to the others. */
 
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect } from "vitest";
 import { Client, Connection, connectRequest, framed, readConnectResponse } from "../src/client.ts";
@@ -90,7 +90,7 @@ describe("any bytes on the port", () => {
     const server = await throwaway();
     const witness = await Client.open(server.port, { timeoutMs: 20_000 });
     const kept = await store(witness);
-    const chance = new Chance(SEED);
+    const chance = stream(SEED);
     await witness.ok(create("/fuzz"));
 
     for (let round = 0; round < 150; round++) {
@@ -121,7 +121,7 @@ describe("any bytes on the port", () => {
   test("connections that come and go leave none behind", async ({ throwaway }) => {
     const server = await throwaway();
     const client = await Client.open(server.port);
-    const chance = new Chance(SEED);
+    const chance = stream(SEED);
     for (let n = 0; n < 300; n++) {
       const connection = await Connection.open(server.port);
       if (chance.below(3) > 0) {
@@ -268,7 +268,7 @@ async function load(client: Client): Promise<unknown> {
 }
 
 /** A session sends frames with valid lengths and invalid contents. It must then be served or closed, and not hang. */
-async function afterHandshake(server: Server, chance: Chance, round: number): Promise<void> {
+async function afterHandshake(server: Server, chance: Stream, round: number): Promise<void> {
   const connection = await Connection.open(server.port);
   connection.frame(connectRequest({ timeoutMs: 1000 }));
   const response = await connection.next();
@@ -294,7 +294,7 @@ async function afterHandshake(server: Server, chance: Chance, round: number): Pr
   connection.destroy();
 }
 
-async function beforeHandshake(server: Server, chance: Chance, round: number): Promise<void> {
+async function beforeHandshake(server: Server, chance: Stream, round: number): Promise<void> {
   const connection = await Connection.open(server.port);
   const valid = connectRequest({
     timeoutMs: 1000,
@@ -307,7 +307,7 @@ async function beforeHandshake(server: Server, chance: Chance, round: number): P
   connection.destroy();
 }
 
-async function withoutFrames(server: Server, chance: Chance): Promise<void> {
+async function withoutFrames(server: Server, chance: Stream): Promise<void> {
   const connection = await Connection.open(server.port);
   if (chance.below(2) === 0) {
     connection.frame(connectRequest({ timeoutMs: 1000 }));

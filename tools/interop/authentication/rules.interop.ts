@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Java's references to named groups
 import { execFileSync } from "node:child_process";
 import { kerberosNamer, validateKerberosRules } from "@rookery/credentials";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { expect, it } from "vitest";
 
 const SEED = Number(process.env.SEED ?? 1);
@@ -21,7 +21,7 @@ const ODD = words(String.raw`(?i) (?i) (?s) (?x) \1 \2 \k<n> \G \R \y \E { * [ \
 const REPLACEMENTS = words("x y _ $0 $0 $1 $1 $2 $10 $01 \\$ \\\\ \\1 \\n & $ $& ${n} $<n>");
 const SIGNS = [..."aaaabbbAB1-_.é ]"];
 
-function generate(chance: Chance): readonly string[] {
+function generate(chance: Stream): readonly string[] {
   const some = (most: number, one: () => string) => Array.from({ length: 1 + chance.below(most) }, one).join("");
   const member = (depth: number): string =>
     chance.one([
@@ -57,7 +57,7 @@ function generate(chance: Chance): readonly string[] {
 }
 
 it(`every rule that Rookery accepts gives the names that Java gives (SEED=${SEED})`, () => {
-  const chance = new Chance(SEED);
+  const chance = stream(SEED);
   const cases = Array.from({ length: RULES }, () => generate(chance));
   const input = cases.map((fields) => `${fields.join("\t")}\n`).join("");
   const java = [

@@ -43,6 +43,11 @@ export class Stream {
     return least + this.below(most - least + 1);
   }
 
+  /** A real number from `least` up to, not including, `most`. */
+  uniform(least: number, most: number): number {
+    return least + this.unit() * (most - least);
+  }
+
   /**
    * True in `probability` of all calls. Draws nothing when `probability` is 0, so that a feature that is off costs
    * nothing.
@@ -69,10 +74,24 @@ export class Stream {
       return true;
     });
   }
+
+  /** A new array with the same elements in another order. */
+  shuffled<T>(of: readonly T[]): T[] {
+    const result = [...of];
+    for (let at = result.length - 1; at > 0; at--) {
+      const other = this.below(at + 1);
+      [result[at], result[other]] = [result[other] as T, result[at] as T];
+    }
+    return result;
+  }
+
+  bytes(length: number): Buffer {
+    return Buffer.from(Array.from({ length }, () => this.below(256)));
+  }
 }
 
 /** The stream for this purpose. Equal arguments give equal streams. */
-export function stream(seed: number, purpose: string, a = 0, b = 0): Stream {
+export function stream(seed: number, purpose = "", a = 0, b = 0): Stream {
   let hash = 0x811c9dc5;
   for (let at = 0; at < purpose.length; at++) hash = Math.imul(hash ^ purpose.charCodeAt(at), 0x01000193);
   return new Stream(

@@ -6,7 +6,7 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect, isDeepStrictEqual } from "node:util";
-import { Chance } from "./chance.ts";
+import { stream } from "@rookery/stage/chance";
 import { outcomeOf, untilDoneOrWaiting } from "./rival.ts";
 import { type Step, StepProxy } from "./step-proxy.ts";
 
@@ -181,7 +181,7 @@ export async function injectFaults<Client extends FaultClient, Result, Prepared 
     const singles = [...extend([], steps), parsePlan("outage@0")];
     const reports = await runAll(singles);
     const all = singles.flatMap((plan, at) => extend(plan, (reports[at] as Report).steps));
-    const drawn = Chance.stream(seed, "pairs").shuffled(all).slice(0, pairs);
+    const drawn = stream(seed, "pairs").shuffled(all).slice(0, pairs);
     const others = [parsePlan("locked-parent@0"), ...rivalPlans(steps, scenario.hasRivalAfterFaults ?? true)];
     await runAll([...others, ...drawn]);
     return 1 + singles.length + others.length + drawn.length;

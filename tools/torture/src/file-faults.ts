@@ -1,7 +1,7 @@
 /** Does to the files of a running server what cleanup jobs, logrotate and rsync do. */
 import { copyFile, type FileHandle, open, readdir, rename, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import type { Member } from "./ensemble.ts";
 
 const TOUCHES: readonly ((path: string) => Promise<void>)[] = [
@@ -18,7 +18,7 @@ export interface Touched {
   close(): Promise<void>;
 }
 
-export async function touchFiles({ dataDirectory, pid }: Member, chance: Chance): Promise<Touched> {
+export async function touchFiles({ dataDirectory, pid }: Member, chance: Stream): Promise<Touched> {
   const log = join(dataDirectory, "log");
   const names = (await readdir(log)).filter((name) => /\.(log|wal)$/.test(name));
   const share = chance.one([0.5, 1]);

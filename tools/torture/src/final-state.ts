@@ -1,7 +1,7 @@
 /** Waits until an ensemble is quiescent, and reads its final state. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { leftBehind } from "./checks/ephemerals.ts";
 import { treeDigest } from "./checks/trees.ts";
 import type { Ensemble } from "./ensemble.ts";
@@ -82,7 +82,7 @@ export async function recovered(ensemble: Ensemble, seed: number, endpoints = en
     const trying = async () => {
       for (;;) {
         try {
-          return await withSession(endpoint, Chance.stream(seed, "recovered"), write);
+          return await withSession(endpoint, stream(seed, "recovered"), write);
         } catch (error) {
           // A leader whose disk was just full refuses writes until its next disk space check.
           if (!(error instanceof Lost || error instanceof Refused)) throw error;
@@ -100,7 +100,7 @@ export async function makeDirectories(ensemble: Ensemble, seed: number): Promise
   const [endpoint] = ensemble.endpoints;
   let missing = 0;
   if (endpoint === undefined) return missing;
-  await withSession(endpoint, Chance.stream(seed, "folders"), async (client) => {
+  await withSession(endpoint, stream(seed, "folders"), async (client) => {
     for (const path of [ROOT, ...DIRECTORIES]) {
       const request = { path, data: null, acl: OPEN_ACL, flags: CreateFlag.PERSISTENT };
       const made = await client.request(OpCode.create, request, () => undefined);
@@ -121,7 +121,7 @@ async function expired(ensemble: Ensemble, { sessions }: Recorder, seed: number)
   for (;;) {
     const trees: Tree[] = [];
     for (const endpoint of ensemble.endpoints) {
-      trees.push(await walk(endpoint, Chance.stream(seed, "expiry"), `${ROOT}/live`));
+      trees.push(await walk(endpoint, stream(seed, "expiry"), `${ROOT}/live`));
     }
     if (leftBehind({ sessions, trees }).length === 0 || performance.now() > until) return;
     await sleep(POLL_MS);
@@ -135,7 +135,7 @@ async function settled(ensemble: Ensemble, seed: number): Promise<readonly Tree[
   for (let tries = 1; ; tries++) {
     const trees: Tree[] = [];
     for (const endpoint of ensemble.endpoints) {
-      trees.push(await walk(endpoint, Chance.stream(seed, `walk ${endpoint.server}`)));
+      trees.push(await walk(endpoint, stream(seed, `walk ${endpoint.server}`)));
     }
     if (new Set(trees.map(treeDigest)).size === 1 || tries === WALKS_MAX) return trees;
     progress("the trees differ; reading them again");

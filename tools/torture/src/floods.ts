@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import { type Endpoint, SessionClient } from "./session-client.ts";
 import { must } from "./walk.ts";
 
@@ -27,7 +27,7 @@ export interface Flood {
 }
 
 /** Resolves when every client has sent its writes, or after `lastsMs`. Refused and lost writes are not repeated. */
-export async function flood(endpoints: readonly Endpoint[], chance: Chance, flood: Flood, lastsMs: number) {
+export async function flood(endpoints: readonly Endpoint[], chance: Stream, flood: Flood, lastsMs: number) {
   const until = performance.now() + lastsMs;
   const value = Buffer.alloc(flood.bytes, "x");
   await connected(endpoints, chance, makeRoot);
@@ -60,7 +60,7 @@ export async function flood(endpoints: readonly Endpoint[], chance: Chance, floo
  */
 export async function countedWrites(
   endpoints: readonly Endpoint[],
-  chance: Chance,
+  chance: Stream,
   { clients, bytes, writes }: Omit<Flood, "ahead">,
   lastsMs: number,
 ): Promise<string[]> {
@@ -91,7 +91,7 @@ export async function countedWrites(
 }
 
 /** Makes a client with this many ephemerals, and closes its session. A single transaction then removes all of them. */
-export async function dyingCrowd(endpoints: readonly Endpoint[], chance: Chance, ephemerals: number): Promise<void> {
+export async function dyingCrowd(endpoints: readonly Endpoint[], chance: Stream, ephemerals: number): Promise<void> {
   await connected(
     endpoints,
     chance,
@@ -117,7 +117,7 @@ export async function dyingCrowd(endpoints: readonly Endpoint[], chance: Chance,
  */
 export async function abandonedLock(
   endpoints: readonly Endpoint[],
-  chance: Chance,
+  chance: Stream,
   timeoutMs: number,
 ): Promise<string> {
   const until = performance.now() + LOCK_MS_MAX;
@@ -136,7 +136,7 @@ export async function abandonedLock(
 }
 
 /** Whether a znode exists, as seen after a sync. @throws a `Lost` if nobody answers. */
-export function isThere(endpoints: readonly Endpoint[], chance: Chance, path: string): Promise<boolean> {
+export function isThere(endpoints: readonly Endpoint[], chance: Stream, path: string): Promise<boolean> {
   return connected(endpoints, chance, async (client) => {
     must(await client.request(OpCode.sync, { path }, () => undefined));
     const answer = await client.request(OpCode.exists, { path, watch: false }, () => undefined);
@@ -156,7 +156,7 @@ async function makeRoot(client: SessionClient): Promise<void> {
  */
 async function connected<T>(
   endpoints: readonly Endpoint[],
-  chance: Chance,
+  chance: Stream,
   use: (client: SessionClient) => Promise<T>,
   limitMs = REQUEST_TIMEOUT_MS,
   timeoutMs = SESSION_TIMEOUT_MS,

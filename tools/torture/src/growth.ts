@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { OpCode } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { type CheckResults, runChecks } from "./checks/run-checks.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Evidence } from "./evidence.ts";
@@ -49,7 +49,7 @@ export interface Growth {
 export async function growAndShrink({ target, directory, seed, rate }: GrowthOptions): Promise<Growth> {
   const incidents = new Incidents();
   const recorder = new Recorder();
-  const chance = Chance.stream(seed, "growing ensemble");
+  const chance = stream(seed, "growing ensemble");
   const ensemble = await Ensemble.prepare({
     target,
     voters: MOST,
@@ -65,7 +65,7 @@ export async function growAndShrink({ target, directory, seed, rate }: GrowthOpt
   const workload = new Workload({
     endpoints: ensemble.allEndpoints,
     recorder,
-    chance: (purpose) => Chance.stream(seed, `growing ensemble: ${purpose}`),
+    chance: (purpose) => stream(seed, `growing ensemble: ${purpose}`),
     rate,
     sessionTimeoutMs: SESSION_TIMEOUT_MS,
     onIncident: incidents.add,
@@ -88,7 +88,7 @@ export async function growAndShrink({ target, directory, seed, rate }: GrowthOpt
   }
 }
 
-async function goThrough(ensemble: Ensemble, chance: Chance, incidents: Incidents): Promise<void> {
+async function goThrough(ensemble: Ensemble, chance: Stream, incidents: Incidents): Promise<void> {
   const votes = async (server: number) => ["leader", "follower"].includes((await ensemble.roles()).get(server) ?? "");
   const loseDisk = async (count: number) => {
     if (count < SPARES_ONE) return;
@@ -131,7 +131,7 @@ async function until(isDone: () => Promise<boolean>, complaint: string, incident
 }
 
 /** The members that server 1 publishes to its clients. Everybody, as long as it publishes none. */
-async function membersOf(ensemble: Ensemble, chance: Chance): Promise<readonly number[]> {
+async function membersOf(ensemble: Ensemble, chance: Stream): Promise<readonly number[]> {
   const [endpoint] = ensemble.endpoints as [Endpoint];
   const read = async (client: SessionClient) => {
     const decode = ({ data }: { readonly data: Uint8Array | null }) => Buffer.from(data ?? []).toString();
@@ -143,7 +143,7 @@ async function membersOf(ensemble: Ensemble, chance: Chance): Promise<readonly n
 }
 
 /** @returns Whether the server does not belong to the ensemble any more. */
-async function takeOut(ensemble: Ensemble, chance: Chance, server: number): Promise<boolean> {
+async function takeOut(ensemble: Ensemble, chance: Stream, server: number): Promise<boolean> {
   if (!(await membersOf(ensemble, chance)).includes(server)) return true;
   const [endpoint] = ensemble.endpoints as [Endpoint];
   const request = { joiningServers: null, leavingServers: `${server}`, newMembers: null, curConfigId: -1n };

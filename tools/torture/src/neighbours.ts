@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import { STOPPED_MS_MAX } from "./availability.ts";
 import { abandonedLock } from "./floods.ts";
 import { type Endpoint, SessionClient } from "./session-client.ts";
@@ -21,7 +21,7 @@ const QUIET_PAUSE_MS = 50;
 /** Resolves with what went wrong. */
 export async function noisyNeighbours(
   endpoints: readonly Endpoint[],
-  chance: Chance,
+  chance: Stream,
   lastsMs: number,
 ): Promise<readonly string[]> {
   const lock = await abandonedLock(endpoints, chance, DEAD_TIMEOUT_MS);
@@ -65,7 +65,7 @@ class Writer {
   #longestWaitMs = 0;
   #isStopped = false;
 
-  constructor(endpoint: Endpoint, chance: Chance, path: string, operations: number) {
+  constructor(endpoint: Endpoint, chance: Stream, path: string, operations: number) {
     this.#client = new SessionClient({ endpoints: [endpoint], timeoutMs: SESSION_TIMEOUT_MS, chance });
     this.#path = path;
     this.#operations = operations;

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { atExit, removeDirectory } from "@rookery/testkit/cleanup";
 import { abilities } from "./abilities.ts";
 import type { RunOptions } from "./arguments.ts";
@@ -147,7 +147,7 @@ export async function run(options: RunOptions): Promise<boolean> {
   };
   try {
     ensemble.setAlone(1, isStandalone);
-    const grows = !isStandalone && target.growth === undefined && Chance.stream(seed, "growth").happens(0.5);
+    const grows = !isStandalone && target.growth === undefined && stream(seed, "growth").happens(0.5);
     if (grows) await grow(ensemble, seed);
     else {
       for (const { server } of ensemble.members) ensemble.start(server);
@@ -160,7 +160,7 @@ export async function run(options: RunOptions): Promise<boolean> {
     const workload = new Workload({
       endpoints: ensemble.endpoints,
       recorder,
-      chance: (purpose) => Chance.stream(seed, purpose),
+      chance: (purpose) => stream(seed, purpose),
       rate: options.rate,
       sessionTimeoutMs: SESSION_TIMEOUT_MS,
       onIncident,

@@ -2,7 +2,7 @@
  * Generates the history of a server without faults: concurrent sessions, operations without a reply, and the final
  * trees. All checks must pass on this history. They must fail when it is corrupted, which is how the checks are tested.
  */
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { pairPaths } from "./checks/pairs.ts";
 import type { Call, Evidence, Operation, Outcome, Seen, Session, Tree, Znode } from "./evidence.ts";
 import { formatValue } from "./values.ts";
@@ -15,7 +15,7 @@ const DIRECTORY = "/torture/children/0";
 
 /** @param operations - How many operations the sessions ask for. */
 export function soundEvidence(seed: number, operations = 400): Evidence {
-  const chance = new Chance(seed);
+  const chance = stream(seed);
   const store = new Store();
   const sessions: Session[] = Array.from({ length: SESSIONS }, (_, index) => ({
     index,
@@ -77,7 +77,7 @@ export function soundEvidence(seed: number, operations = 400): Evidence {
   };
 }
 
-function someCall(chance: Chance, id: number, store: Store): Call {
+function someCall(chance: Stream, id: number, store: Store): Call {
   const path = chance.one(REGISTERS);
   const synced = chance.happens(0.5);
   const version = chance.happens(0.5) ? -1 : (store.nodes.get(path)?.version ?? 0);

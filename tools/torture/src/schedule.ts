@@ -2,7 +2,7 @@
  * Decides which faults come when. The schedule is drawn from a seed before the run, as data, so that it can be printed
  * and repeated.
  */
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 
 export interface KindRules {
   readonly about: string;
@@ -231,7 +231,7 @@ const OVERLAP_PROBABILITY = 0.2;
  * @param seconds - Duration of the load. All faults end before the load does.
  */
 export function schedule(seed: number, kinds: readonly FaultKind[], seconds: number): readonly Fault[] {
-  const chance = Chance.stream(seed, "schedule");
+  const chance = stream(seed, "schedule");
   const faults: Fault[] = [];
   let waiting: FaultKind[] = [];
   let at = CALM_BEFORE;
@@ -240,7 +240,7 @@ export function schedule(seed: number, kinds: readonly FaultKind[], seconds: num
     if (waiting.length === 0) waiting = chance.shuffled(kinds);
     const kind = waiting.shift() as FaultKind;
     const [least, most] = FAULT_KINDS[kind].lasts;
-    const lasts = rounded(chance.between(least, most));
+    const lasts = rounded(chance.uniform(least, most));
     const last: Fault | undefined = faults.at(-1);
     const draw = chance.happens(OVERLAP_PROBABILITY);
     const overlapped: Fault | undefined =
@@ -249,7 +249,7 @@ export function schedule(seed: number, kinds: readonly FaultKind[], seconds: num
     const begins = overlapped === undefined ? at : overlapped.at + overlapped.lasts / 2;
     if (begins + lasts + BETWEEN[0] > seconds) return faults;
     faults.push({ kind, at: rounded(begins), lasts, pick: chance.below(0x1_0000_0000) });
-    at = Math.max(at, begins + lasts + chance.between(...BETWEEN));
+    at = Math.max(at, begins + lasts + chance.uniform(...BETWEEN));
   }
 }
 

@@ -7,7 +7,7 @@
  */
 import { OpCode } from "@rookery/protocol/client";
 import type { RequestOf, RequestOpCode, ResponseOf } from "@rookery/protocol/internal";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import { ConnectionLost, RawClient, type Session, SessionExpired } from "@rookery/testkit/client";
 
 const RETRY_MS_MAX = 200;
@@ -38,7 +38,7 @@ export interface GrantedSession {
 export interface SessionClientOptions {
   readonly endpoints: readonly Endpoint[];
   readonly timeoutMs: number;
-  readonly chance: Chance;
+  readonly chance: Stream;
   /** Called when a server has granted a new session. */
   readonly onSession?: (session: GrantedSession) => void;
   /** Called when a server says that this session is gone. The client asks for a new one at once. */
@@ -117,7 +117,7 @@ export class SessionClient {
   drop(): void {
     if (this.#client === undefined) return;
     this.#disconnect("down");
-    this.#retrying = setTimeout(() => this.start(), this.#options.chance.between(0, RETRY_MS_MAX));
+    this.#retrying = setTimeout(() => this.start(), this.#options.chance.uniform(0, RETRY_MS_MAX));
   }
 
   /** Leaves without closing the session, so that it expires. */

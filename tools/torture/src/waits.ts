@@ -1,6 +1,6 @@
 /** Waits until something has happened to an ensemble, for a limited time. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import type { Ensemble } from "./ensemble.ts";
 import { isThere } from "./floods.ts";
 import type { Endpoint } from "./session-client.ts";
@@ -49,7 +49,7 @@ export async function acknowledgesMore(ensemble: Ensemble, server: number, least
  */
 export async function released(
   endpoints: readonly Endpoint[],
-  chance: Chance,
+  chance: Stream,
   lock: string,
   limitMs: number,
 ): Promise<boolean> {

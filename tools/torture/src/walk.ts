@@ -1,6 +1,6 @@
 /** Reads the whole tree of one server after a sync, with every field that clients can see. */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import type { Tree, Znode } from "./evidence.ts";
 import { formatOwner } from "./recorder.ts";
 import { type Answer, type Endpoint, SessionClient } from "./session-client.ts";
@@ -11,7 +11,7 @@ const TRIES = 5;
 const SESSION_TIMEOUT_MS = 10_000;
 
 /** @throws If the server does not answer everything within a few tries. */
-export async function walk(endpoint: Endpoint, chance: Chance, root = "/"): Promise<Tree> {
+export async function walk(endpoint: Endpoint, chance: Stream, root = "/"): Promise<Tree> {
   return withSession(endpoint, chance, async (client) => {
     const { zxid } = must(await client.request(OpCode.sync, { path: "/" }, () => undefined));
     const nodes = new Map<string, Znode>();
@@ -33,7 +33,7 @@ export async function walk(endpoint: Endpoint, chance: Chance, root = "/"): Prom
 /** Opens a session at one server for as long as `use` takes. Tries again when the connection breaks. */
 export async function withSession<T>(
   endpoint: Endpoint,
-  chance: Chance,
+  chance: Stream,
   use: (client: SessionClient) => Promise<T>,
 ): Promise<T> {
   for (let tries = 1; ; tries++) {

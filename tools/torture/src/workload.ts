@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Acl, CreateFlag, ErrorCode, errorName, OPEN_ACL, OpCode, type Stat } from "@rookery/protocol/client";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import { pairPaths } from "./checks/pairs.ts";
 import type { Call, Operation, Outcome, Seen, Session } from "./evidence.ts";
 import type { Recorder } from "./recorder.ts";
@@ -45,7 +45,7 @@ const OPEN_ENDED = new Set<number>([
 export interface WorkloadOptions {
   readonly endpoints: readonly Endpoint[];
   readonly recorder: Recorder;
-  readonly chance: (purpose: string) => Chance;
+  readonly chance: (purpose: string) => Stream;
   /** How many operations per second all sessions make together, at most. */
   readonly rate: number;
   readonly sessionTimeoutMs: number;
@@ -128,7 +128,7 @@ export class Workload {
 
   async #loop(worker: Worker, role: Role, paths: SharedPaths): Promise<void> {
     const intervalMs = (1000 * WORKERS) / this.#options.rate;
-    let due = performance.now() + worker.chance.between(0, intervalMs);
+    let due = performance.now() + worker.chance.uniform(0, intervalMs);
     while (!this.#stopped) {
       const wait = due - performance.now();
       if (wait > 0) await sleep(wait);
@@ -170,7 +170,7 @@ class SharedPaths {
 /** One client, which has one session after another. */
 class Worker {
   readonly name: string;
-  readonly chance: Chance;
+  readonly chance: Stream;
   readonly recorder: Recorder;
   readonly #options: WorkloadOptions;
   client: SessionClient;

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { Client, type Environment, type Host, type Wire } from "./client.ts";
 import { emptyJournal } from "./incidents.ts";
 
@@ -37,7 +37,7 @@ export class Crowd implements Environment {
   readonly journal = emptyJournal();
   readonly clients: Client[] = [];
   readonly now = now;
-  readonly #chance = Chance.stream(0, "reconnects");
+  readonly #chance = stream(0, "reconnects");
   readonly #timeoutMs: number;
   readonly #secureContext: SecureContext | undefined;
 
@@ -59,7 +59,7 @@ export class Crowd implements Environment {
   }
 
   fraction(): number {
-    return this.#chance.fraction();
+    return this.#chance.unit();
   }
 
   dial({ address, port, tls }: Host, onBytes: (chunk: Buffer, end: number) => void, onClose: () => void): Wire {

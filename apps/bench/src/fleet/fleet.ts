@@ -1,6 +1,6 @@
 /** The clients of a scenario, and what they can do together. No method has a deadline: the run has. */
 import { join } from "node:path";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { CuratorCaches } from "./caches.ts";
 import type { Client, Host } from "./client.ts";
 import { Crowd, now, until } from "./crowd.ts";
@@ -25,7 +25,7 @@ export class Fleet {
   caches: CuratorCaches | undefined;
   readonly #job: Job;
   readonly #ensemble: Ensemble;
-  readonly #chance = Chance.stream(0, "hosts");
+  readonly #chance = stream(0, "hosts");
   readonly #writer: Client;
   readonly #watchers: Watcher[] = [];
   readonly #senders: { readonly sender: Sender; readonly depth: number }[] = [];

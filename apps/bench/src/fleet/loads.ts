@@ -1,6 +1,6 @@
 /** The requests of clients that send as fast as they are answered. */
 import { CreateFlag, ErrorCode } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import type { Client } from "./client.ts";
 import { creation, deletion, getChildren, getData, multi, single, update, type Write } from "./requests.ts";
 import type { Load } from "./scenario.ts";
@@ -149,7 +149,7 @@ function replicas(root: string, count: number): Traffic {
  * znodes go in batches. It predicts the sequence numbers, so it does not survive a lost request.
  */
 function* insertsInto(table: string, seed: number): Generator<Uint8Array, never> {
-  const chance = Chance.stream(seed, "replicas");
+  const chance = stream(seed, "replicas");
   const r1 = `${table}/replicas/r1`;
   const r2 = `${table}/replicas/r2`;
   const lock = `${table}/block_numbers/202601/block-`;
@@ -157,7 +157,7 @@ function* insertsInto(table: string, seed: number): Generator<Uint8Array, never>
   const old: string[][] = [];
   for (let n = 0; ; n++) {
     const suffix = `${n}`.padStart(10, "0");
-    const block = `${table}/blocks/202601_${`${chance.fraction()}`.slice(2).padEnd(31, "0")}${suffix}`;
+    const block = `${table}/blocks/202601_${`${chance.unit()}`.slice(2).padEnd(31, "0")}${suffix}`;
     const part = `parts/202601_${n}_${n}_0`;
     const entry = `${table}/log/log-${suffix}`;
     yield multi([creation(block), deletion(block), creation(lock, undefined, CreateFlag.EPHEMERAL_SEQUENTIAL)]);
@@ -175,7 +175,7 @@ function* insertsInto(table: string, seed: number): Generator<Uint8Array, never>
 
 /** 70 % multis of two writes, 20 % lists and 10 % single writes. Half of the writes create a znode. */
 function keeperBench(root: string): Traffic {
-  const chance = Chance.stream(0, "keeper-bench");
+  const chance = stream(0, "keeper-bench");
   const few = range(10).map((i) => `${root}/few-${i}`);
   let number = 0;
   const write = () =>
@@ -183,7 +183,7 @@ function keeperBench(root: string): Traffic {
   return {
     levels: [[`${root}/new`, ...few].map((path) => creation(path))],
     next() {
-      const share = chance.fraction();
+      const share = chance.unit();
       if (share < 0.7) return { request: multi([write(), write()]) };
       return { request: share < 0.9 ? getChildren(chance.one(few), false) : single(write()) };
     },

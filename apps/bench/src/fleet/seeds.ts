@@ -2,7 +2,7 @@
  * Scenarios that a seed draws. The budgets keep one within about 20 s, and within what its links can carry before a
  * client times out.
  */
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { UsageError } from "@rookery/testkit/flags";
 import { DEFAULTS, data, type Load, list, type Scenario, type Step, VOTERS, type Watchers } from "./scenario.ts";
 
@@ -15,7 +15,7 @@ const SEED_MAX = 2 ** 32 - 1;
 const SEEDS_MAX = 10_000;
 
 export function drawScenario(seed: number): Scenario {
-  const chance = Chance.stream(seed, "fleet");
+  const chance = stream(seed, "fleet");
   const memoryMib = chance.one([256, 512, 512, 1024]);
   const link = { megabits: chance.one([100, 1000, 1000, 10_000]), roundTripMs: chance.one([1, 2, 10, 30, 70]) };
   const tls = chance.happens(0.25);
@@ -55,7 +55,7 @@ export function readSeeds(text: string): readonly number[] {
   });
 }
 
-function drawHerd(chance: Chance, herdBytes: number, clientsMax: number): Watchers {
+function drawHerd(chance: Stream, herdBytes: number, clientsMax: number): Watchers {
   const clients = spread(chance, clientsMax / 6, clientsMax);
   const bytesMax = Math.min(900_000, herdBytes / clients);
   const bytes = spread(chance, bytesMax / 8, bytesMax);
@@ -65,13 +65,13 @@ function drawHerd(chance: Chance, herdBytes: number, clientsMax: number): Watche
   return { clients, topics: [topic], registers: chance.happens(0.7) };
 }
 
-function drawSpectators(chance: Chance, memoryMib: number): Watchers {
-  const watches = Math.min(memoryMib, 512) * WATCHES_PER_MIB * chance.between(0.3, 1);
+function drawSpectators(chance: Stream, memoryMib: number): Watchers {
+  const watches = Math.min(memoryMib, 512) * WATCHES_PER_MIB * chance.uniform(0.3, 1);
   const znodes = spread(chance, 1000, 5000);
   return { clients: Math.ceil(watches / znodes), topics: [data(znodes, 200, 10)], registers: true };
 }
 
-function drawLoad(chance: Chance): Load {
+function drawLoad(chance: Stream): Load {
   return chance.one<Load>([
     { requests: "lists", clients: spread(chance, 50, 500), depth: 1, size: 1000 },
     { requests: "reads", clients: spread(chance, 10, 500), depth: chance.one([1, 16]) },
@@ -81,7 +81,7 @@ function drawLoad(chance: Chance): Load {
   ]);
 }
 
-function drawFailure(chance: Chance): readonly Step[] {
+function drawFailure(chance: Stream): readonly Step[] {
   const restarts = chance.happens(0.4);
   return chance.one<readonly Step[]>([
     [{ type: "kill", role: "leader", restarts }],
@@ -94,6 +94,6 @@ function drawFailure(chance: Chance): readonly Step[] {
 }
 
 /** A whole number whose logarithm is uniform. */
-function spread(chance: Chance, least: number, most: number): number {
-  return Math.round(least * (most / least) ** chance.fraction());
+function spread(chance: Stream, least: number, most: number): number {
+  return Math.round(least * (most / least) ** chance.unit());
 }

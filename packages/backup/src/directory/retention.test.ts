@@ -1,4 +1,5 @@
 /** Retention by a span of time, under seeded schedules of several servers. */
+import { stream } from "@rookery/stage/chance";
 import { expect, it } from "vitest";
 import { clockAt, Ensemble, newDisk, seenIn } from "../../test/ensemble.ts";
 import { restore } from "../restore.ts";
@@ -23,11 +24,8 @@ const AGE_MAX_MS = 7 * DAY;
 it.each([1, 2, 3, 4, 5, 6])(
   "every point in time of the span can be restored, and older files go: seed %i",
   async (seed) => {
-    let state = seed;
-    const below = (limit: number) => {
-      state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-      return Math.floor((state / 2 ** 32) * limit);
-    };
+    const chance = stream(seed);
+    const below = (limit: number) => chance.below(limit);
     const servers = 1 + (seed % 3);
     const disks = Array.from({ length: servers }, (_, at) => newDisk(at + 1, CLUSTER_ID));
     const ensemble = await Ensemble.found(disks, BEGIN);

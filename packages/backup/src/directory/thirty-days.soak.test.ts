@@ -2,8 +2,10 @@
  * The manual's crontab on two servers for thirty days, with all that happens in a month: crashes, deposed leaders, a
  * full disk, and every fault of a bucket. Each night a point in time is restored, and compared.
  */
+
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { stream } from "@rookery/stage/chance";
 import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { clockAt, Ensemble, newDisk, type Seen, seenIn } from "../../test/ensemble.ts";
@@ -52,13 +54,9 @@ function isDue(field: string, now: number): boolean {
   return field.startsWith("*") ? now % Number(every ?? 1) === 0 : Number(field) === now;
 }
 
-/** A seeded random number generator. */
 function seededRandom(seed: number): (sides: number) => number {
-  let state = seed;
-  return (sides) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * sides);
-  };
+  const chance = stream(seed);
+  return (sides) => chance.below(sides);
 }
 
 /** A process that is killed at its n-th step. Nothing that it does afterwards has any effect. */

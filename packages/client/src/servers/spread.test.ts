@@ -1,4 +1,4 @@
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { expect, it } from "vitest";
 import { moveOf } from "./spread.ts";
 
@@ -8,12 +8,12 @@ const CLIENTS = 30_000;
  * The share of the clients that each server has in the end, if all had the same at first; and the share that has moved.
  */
 function spread(before: readonly string[], after: readonly string[]) {
-  const chance = new Chance(1);
+  const chance = stream(1);
   const counts = new Map(after.map((server) => [server, 0]));
   let moved = 0;
   for (let client = 0; client < CLIENTS; client++) {
     const own = before[client % before.length] as string;
-    const move = moveOf(before, after, own, () => chance.fraction());
+    const move = moveOf(before, after, own, () => chance.unit());
     if (move !== undefined) moved++;
     const at = move?.to ?? own;
     counts.set(at, (counts.get(at) ?? 0) + 1);

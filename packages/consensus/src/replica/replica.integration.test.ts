@@ -1,8 +1,8 @@
 /** Three replicas on a virtual clock, with seeded power losses and cut links. */
 import { setImmediate as settled } from "node:timers/promises";
 import { Clock } from "@rookery/stage";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { chainOf, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
-import { Chance } from "@rookery/testkit/chance";
 import { expect, it } from "vitest";
 import { REPLICA_TABLES, Replica, ReplicaError, type Rows, timeoutsOf } from "../index.ts";
 
@@ -25,13 +25,13 @@ class World {
   readonly replicas = new Map<number, Replica<number>>();
   readonly failures: unknown[] = [];
   snapshots = 0;
-  private readonly chance: Chance;
+  private readonly chance: Stream;
   private readonly clock = new Clock();
   private readonly engines = new Map<number, MemoryEngine>();
   /** Each connection is an object of its own, so that messages of an earlier one are dropped. */
   private readonly links = new Map<string, object>();
 
-  constructor(chance: Chance) {
+  constructor(chance: Stream) {
     this.chance = chance;
   }
 
@@ -63,7 +63,7 @@ class World {
       },
       clock: {
         nowMs: () => clock.now,
-        random: () => chance.fraction(),
+        random: () => chance.unit(),
         after(ms, act) {
           let isOn = true;
           clock.after(ms, () => isOn && act());
@@ -127,7 +127,7 @@ const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const SEEDS = Array.from({ length: Number(process.env.REPLICA_SEEDS ?? 2) }, (_, at) => FIRST_SEED + at);
 
 it.each(SEEDS)("replicas keep every acknowledged command once, and no read is stale (seed %i)", async (seed) => {
-  const chance = new Chance(seed);
+  const chance = stream(seed);
   const world = new World(chance);
   const acknowledged = new Map<string, number>();
   const refused: string[] = [];

@@ -94,10 +94,10 @@ it.each([1, 2, 3])("items have one owner and ascending tokens under random fault
     const { join, idle, faults } = cluster(world);
     const members = [await join("0"), await join("1"), await join("2")];
     for (let step = 3; step < 15; step++) {
-      await sleep(chance.between(0, 6000));
+      await sleep(chance.uniform(0, 6000));
       const at = chance.below(members.length);
       const fault = chance.one(["crash", "close", "cutOff"] as const);
-      void members[at]?.[fault](chance.between(0, 40_000));
+      void members[at]?.[fault](chance.uniform(0, 40_000));
       if (fault !== "cutOff") members[at] = await join(`${chance.below(10)}-${step}`);
     }
     await sleep(90_000);

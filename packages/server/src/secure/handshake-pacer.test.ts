@@ -3,6 +3,7 @@ import { type AddressInfo, connect as connectPlain, createServer, type Socket } 
 import { Duplex } from "node:stream";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { connect } from "node:tls";
+import { stream } from "@rookery/stage/chance";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { TestCertificates } from "../../test/certificates.ts";
 import { SILENT } from "../logger.ts";
@@ -29,11 +30,8 @@ interface Storm {
  */
 async function simulate(seed: number, { clients, roundTripMs, otherMs, requestsMs = 0, stalledUntilMs = 0 }: Storm) {
   let nowMs = 0;
-  let state = seed;
-  const backOffMs = () => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return state / 2 ** 22;
-  };
+  const chance = stream(seed);
+  const backOffMs = () => chance.uniform(0, 1024);
   const deferred: (() => void)[] = [];
   const pacer = new HandshakePacer({ monotonicMs: () => nowMs, defer: (task) => void deferred.push(task) });
   const seen = { starts: 0, longestIterationMs: 0, endedMs: 0 };

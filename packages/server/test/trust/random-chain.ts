@@ -4,7 +4,7 @@
  */
 import { generateKeyPairSync } from "node:crypto";
 import { der, Extension, integer, NULL, oid, Purpose, sequence, set, Tag, tagged } from "@rookery/credentials/internal";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import {
   authority,
   extension,
@@ -66,7 +66,7 @@ const SUBTREES = [
 ];
 
 export function randomChain(seed: number): RandomChain {
-  const chance = Chance.stream(seed, "chain");
+  const chance = stream(seed, "chain");
   const themes = new Set(Array.from({ length: 1 + chance.below(2) }, () => chance.one(THEMES)));
   const hasKeyIds = chance.happens(0.5);
   const length = 1 + chance.below(5);
@@ -114,7 +114,7 @@ interface Position {
   readonly isLeaf: boolean;
 }
 
-function randomCertificate(chance: Chance, position: Position, issuer: Forged | undefined): Forged {
+function randomCertificate(chance: Stream, position: Position, issuer: Forged | undefined): Forged {
   const { themes, hasKeyIds, depth, isLeaf } = position;
   const odd = (theme: Theme, probability: number) => themes.has(theme) && chance.happens(probability);
   const some = <T>(of: readonly T[], most: number) => chance.shuffled(of).slice(0, 1 + chance.below(most));

@@ -1,7 +1,8 @@
 /** The log beside programs that touch its files, while they are renamed, and without inodes; all with power cuts. */
+
+import { stream } from "@rookery/stage/chance";
 import { GENESIS, type LogEntry, type LogPosition } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { Chance } from "@rookery/testkit/chance";
 import { describe, expect, it } from "vitest";
 import { MemoryFiles, TOUCHES, type Touch } from "../../test/memory-files.ts";
 import { type OpenedLog, openLog, turns } from "../../test/open-log.ts";
@@ -302,10 +303,10 @@ describe("a log whose files another program touches", () => {
 
   // kills mutation: repair-pauses-writes
   it.each(SEEDS)("no acknowledged entry is silently lost, with kills and power cuts, seed %i", async (seed) => {
-    const chance = Chance.stream(seed, "housekeeping");
-    const pauses = Chance.stream(seed, "pauses");
+    const chance = stream(seed, "housekeeping");
+    const pauses = stream(seed, "pauses");
     const turnsMax = pauses.one([2, 10, 50, 300]);
-    const pauseTurns = () => pauses.fraction() * turnsMax;
+    const pauseTurns = () => pauses.unit() * turnsMax;
     let subject = await filled(pauseTurns);
     for (let round = 0; round < 15; round++) {
       const { log } = subject;
@@ -340,7 +341,7 @@ describe("a log whose files another program touches", () => {
       await writeFor(() => chance.happens(0.1));
       if (!isEarly && chance.happens(0.5)) await Promise.all(appends);
       else {
-        const outcome = chance.happens(0.3) ? NEWEST : () => chance.fraction();
+        const outcome = chance.happens(0.3) ? NEWEST : () => chance.unit();
         if (!isEarly) await subject.survive(outcome);
         else {
           await subject.surviveOrReport(outcome);

@@ -1,3 +1,4 @@
+import { stream } from "@rookery/stage/chance";
 import { GENESIS, type LogEntry, type LogPosition } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import fc from "fast-check";
@@ -343,13 +344,7 @@ async function turn(): Promise<void> {
   await new Promise(setImmediate);
 }
 
-/** Random numbers below 1 from a seed, by mulberry32. */
 function generator(seed: number): () => number {
-  let state = seed | 0;
-  return () => {
-    state = (state + 0x6d2b_79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
-  };
+  const chance = stream(seed);
+  return () => chance.unit();
 }

@@ -1,6 +1,6 @@
+import { stream } from "@rookery/stage/chance";
 import { GENESIS, type LogEntry, type LogPosition } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { Chance } from "@rookery/testkit/chance";
 import { describe, expect, it } from "vitest";
 import { MemoryFiles } from "../../test/memory-files.ts";
 import { type OpenedLog, openLog } from "../../test/open-log.ts";
@@ -126,7 +126,7 @@ describe("a reused segment", () => {
   it.each([1, 2, 3])(
     "a reused segment loses no acknowledged entry and invents none in power cuts, seed %i",
     async (seed) => {
-      const chance = Chance.stream(seed, "reuse");
+      const chance = stream(seed, "reuse");
       const { subject } = await reusedLog();
       for (let round = 0; round < 12; round++) {
         const { log } = subject;
@@ -135,7 +135,7 @@ describe("a reused segment", () => {
         let isCut = false;
         void (async () => {
           while (!isCut) {
-            const entries = entriesAfter(log.last, chance.between(1, 40), () => PAYLOAD);
+            const entries = entriesAfter(log.last, chance.uniform(1, 40), () => PAYLOAD);
             written.push(...entries);
             await log.append(entries, 0);
             if (isCut) return;
@@ -146,7 +146,7 @@ describe("a reused segment", () => {
         })();
         for (let ticks = chance.below(150); ticks > 0; ticks--) await new Promise(setImmediate);
         isCut = true;
-        subject.files = subject.files.crash(() => chance.fraction());
+        subject.files = subject.files.crash(() => chance.unit());
         const { last } = (await subject.open()).log;
         expect(last.index).toBeGreaterThanOrEqual(acked);
         expect(last.index).toBeLessThanOrEqual(written.at(-1)?.index as number);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { stream } from "@rookery/stage/chance";
 import type { KeyRange } from "@rookery/storage";
-import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { keyOf, MIB } from "../../test/small-disk.ts";
@@ -91,7 +91,7 @@ function atOnce(source: ScanSource, range: KeyRange, values = true): string[] {
 }
 
 const upTo = (count: number) => Array.from({ length: count }, (_, at) => at);
-const shuffled = (count: number) => new Chance(1).shuffled(upTo(count));
+const shuffled = (count: number) => stream(1).shuffled(upTo(count));
 
 describe("a scan that has page faults", () => {
   it.each([

@@ -5,8 +5,8 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Stream, stream } from "@rookery/stage/chance";
 import type { StateChange, StateReader, StateSnapshot } from "@rookery/storage";
-import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, vi } from "vitest";
 import { AMPLE_BYTES, RunRig, TABLES } from "../../test/run-rig.ts";
@@ -77,7 +77,7 @@ class Model {
 
   constructor(
     readonly rig: RunRig,
-    readonly chance: Chance,
+    readonly chance: Stream,
   ) {}
 
   /** Reads, a snapshot and a power cut during the commit must find all of it, or none. */
@@ -214,7 +214,7 @@ class Model {
     const deleted = chance.one([0, 0.2, 1]);
     return Array.from({ length: chance.one([1, 20, 60, 200]) }, (_, at) => {
       const number = stride === 0 ? chance.below(KEYS) : stride === 1 ? (first + at) % KEYS : 50 * chance.below(30);
-      const bytes = chance.happens(0.01) ? chance.one([0, 3000, 16_383, 16_384]) : chance.between(8, 400);
+      const bytes = chance.happens(0.01) ? chance.one([0, 3000, 16_383, 16_384]) : chance.uniform(8, 400);
       const spareBytes = 2 * (at % 3);
       const memory = chance.happens(deleted) ? undefined : Buffer.alloc(bytes + spareBytes, `${this.#values++} `);
       const change = { table, key: Buffer.from(keyOf(number)), value: memory?.subarray(0, bytes) };
@@ -246,7 +246,7 @@ const ACTIONS: readonly ((model: Model) => unknown)[] = [
     });
     const compacting = model.rig.engine.compact?.();
     // A power cut in a compaction has its own tests.
-    for (let left = model.chance.between(1, 8); left > 0; left--) await model.commitWithoutLooks();
+    for (let left = model.chance.uniform(1, 8); left > 0; left--) await model.commitWithoutLooks();
     await compacting;
   },
   async (model) => {
@@ -263,7 +263,7 @@ const ACTIONS: readonly ((model: Model) => unknown)[] = [
 // kills mutation: sync-run-name
 describe("a state with sorted runs", () => {
   it.each(SEEDS)("a state with sorted runs has the rows of a plain map, seed %i", async (seed) => {
-    const chance = Chance.stream(seed, "runs");
+    const chance = stream(seed, "runs");
     const directory = join(testDirectory(), "data");
     mkdirSync(join(directory, "state"), { recursive: true });
     const pageBytes = seed % 2 === 0 ? LARGE_PAGE_BYTES : PAGE_BYTES;

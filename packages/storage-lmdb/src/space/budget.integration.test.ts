@@ -1,7 +1,7 @@
 import { cpSync, readdirSync } from "node:fs";
 import { basename } from "node:path";
+import { type Stream, stream } from "@rookery/stage/chance";
 import type { StateChange } from "@rookery/storage";
-import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { differences, keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
@@ -14,7 +14,7 @@ const numbered = (count: number, value: Buffer | undefined, step = 1) =>
   Array.from({ length: count }, (_, at) => [keyOf(at * step), value] as const);
 
 /** Overwrites 50 of the first rows, each with a page of its own. */
-function scatter(disk: SmallDisk, chance: Chance, rows: number): Promise<void> {
+function scatter(disk: SmallDisk, chance: Stream, rows: number): Promise<void> {
   return disk.write(
     Array.from({ length: 50 }, () => [keyOf(chance.below(rows)), Buffer.alloc(3000, chance.below(256))]),
   );
@@ -183,7 +183,7 @@ describe("a full disk", () => {
 describe("a stalled reader", () => {
   it("a stalled reader moves to a copy of its own, so that the state's file stops growing", async () => {
     await using disk = await diskOf(200).open();
-    const chance = new Chance(1);
+    const chance = stream(1);
     await disk.write(numbered(250, Buffer.alloc(3000)));
     const before = new Map(disk.rows);
     const snapshot = disk.engine.state.snapshot({ onExpired: () => expect.unreachable() });
@@ -197,7 +197,7 @@ describe("a stalled reader", () => {
   // kills mutation: readers-expire
   it("a stalled reader expires where no copy fits, before new data is refused", async () => {
     await using disk = await diskOf(24).open();
-    const chance = new Chance(1);
+    const chance = stream(1);
     for (let at = 0; at < 2500; at += 100)
       await disk.write(Array.from({ length: 100 }, (_, n) => [keyOf(at + n), Buffer.alloc(3000)]));
     let stateBytes = Number.POSITIVE_INFINITY;
@@ -215,7 +215,7 @@ describe("a stalled reader", () => {
     await disk.write([...disk.rows.keys()].slice(-2500).map((key) => [key, undefined]));
     const { stateBytes } = disk.engine.sizes();
     disk.engine.state.snapshot({ onExpired: () => {} });
-    const chance = new Chance(1);
+    const chance = stream(1);
     for (let round = 0; round < 60; round++) await scatter(disk, chance, 200);
     expect(disk.engine.sizes().stateBytes - stateBytes).toBeLessThan(2 * MIB);
   });
@@ -260,7 +260,7 @@ describe("a compaction", () => {
     await using disk = diskOf(200);
     await emptied(disk);
     await disk.open();
-    const chance = new Chance(2);
+    const chance = stream(2);
     const before = new Map(disk.rows);
     const snapshot = disk.engine.state.snapshot();
     while (!disk.logged.includes("compacted the state"))

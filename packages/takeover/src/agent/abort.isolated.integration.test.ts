@@ -2,9 +2,11 @@
  * The fault harness of all that a host decides by itself when a switch fails. A seed draws how the other side behaves,
  * when this side promises an epoch, and where the power is cut. The real stages run on real files, with a fake clock.
  */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CoordinationError } from "@rookery/client";
+import { stream } from "@rookery/stage/chance";
 import type { StorageEngine } from "@rookery/storage";
 import { KIND } from "@rookery/tree";
 import { readZooKeeper } from "@rookery/zookeeper-files";
@@ -26,13 +28,9 @@ const LOG = [...WITH_CUTOVER, written(at(1, 3))];
 const PROMISED = 2 ** 30;
 const ZOOKEEPERS_EPOCH = `${PROMISED + 1}`;
 
-/** Draws whole numbers below `bound`. */
 function seededRandom(seed: number): (bound: number) => number {
-  let state = seed;
-  return (bound) => {
-    state = Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + 0x9e3779b9;
-    return (Math.imul(state ^ (state >>> 13), 0x297a2d39) >>> 8) % bound;
-  };
+  const chance = stream(seed);
+  return (bound) => chance.below(bound);
 }
 
 const recordOf = async ({ settings }: StoppedHost) => (await readRecord(settings.dataDir)) as TakeoverRecord;

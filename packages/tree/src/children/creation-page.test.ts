@@ -1,6 +1,6 @@
 import { type GetChildrenPaginatedRequest, OpCode } from "@rookery/protocol/client";
 import { getChildrenPaginatedRequest, getChildrenPaginatedResponse } from "@rookery/protocol/internal";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { describe, expect, it, vi } from "vitest";
 import { Listener, Member, read } from "../../test/member.ts";
 import { pageByCreation } from "./creation-page.ts";
@@ -70,7 +70,7 @@ describe("getChildrenPaginated over many children", () => {
 
   async function withMany(cacheBytesMax: number): Promise<{ member: Member; names: string[] }> {
     const member = new Member({ tree: { cacheBytesMax, childrenHeldMax: 0, step: 8 } });
-    const names = new Chance(1).shuffled(Array.from({ length: COUNT }, (_, at) => `n${at}`));
+    const names = stream(1).shuffled(Array.from({ length: COUNT }, (_, at) => `n${at}`));
     member.do({ op: "create", path: "/p" });
     for (const name of names) member.do(create(name));
     await member.commit();
@@ -117,7 +117,7 @@ describe("getChildrenPaginated over many children", () => {
     "getChildrenPaginated shows what changed between its pages, with a cache of %i bytes",
     async (cacheBytesMax) => {
       const { member, names } = await withMany(cacheBytesMax);
-      const chance = new Chance(2);
+      const chance = stream(2);
       let count = 0;
       for (const page of pagesOf(member, 10)) {
         expect(page).toEqual(names.splice(0, 10));

@@ -1,7 +1,7 @@
 /** The churn's model of the state, and the workloads that change it. */
 import { createHash } from "node:crypto";
+import type { Stream } from "@rookery/stage/chance";
 import type { StateChange, StateReader } from "@rookery/storage";
-import type { Chance } from "@rookery/testkit/chance";
 
 /** A value follows from its version and length, so the model holds no values. */
 export type Rows = Map<string, { readonly version: number; readonly bytes: number }>;
@@ -12,7 +12,7 @@ const ALL = { from: Buffer.alloc(1), to: Buffer.alloc(100, 0xff) };
 const RECORDS = 40_000;
 
 /** Each yields commits, and leaves a bounded number of rows behind. */
-export const WORKLOADS: Record<string, (chance: Chance) => Generator<Commit>> = {
+export const WORKLOADS: Record<string, (chance: Stream) => Generator<Commit>> = {
   /** As in kriszyp/lmdb-js#321: large values, one a commit, are deleted in batches. */
   *queue(chance) {
     const keys = Array.from({ length: 100 + chance.below(900) }, () => `queue/${chance.below(2 ** 32).toString(16)}`);

@@ -1,10 +1,10 @@
 /** One churn. It never compacts, because a new file would have a new free list. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { chainOf, type StateSnapshot, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { EPOCH_START } from "@rookery/storage/internal";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
-import { Chance } from "@rookery/testkit/chance";
 import { auditPages } from "./page-audit.ts";
 import { applyTo, type Commit, type Rows, verify, WORKLOADS } from "./rows.ts";
 
@@ -39,7 +39,7 @@ export async function churn(options: ChurnOptions): Promise<void> {
 
 class Churn {
   readonly #options: ChurnOptions;
-  readonly #chance: Chance;
+  readonly #chance: Stream;
   readonly #commits: Generator<Commit, never>;
   readonly #rows: Rows = new Map();
   readonly #totals = { commits: 0, changes: 0, writtenBytes: 0, readers: 0, longestReaderMs: 0 };
@@ -47,8 +47,8 @@ class Churn {
 
   constructor(options: ChurnOptions) {
     this.#options = options;
-    this.#chance = Chance.stream(options.seed, "readers");
-    this.#commits = commitsOf(Chance.stream(options.seed, "commits"));
+    this.#chance = stream(options.seed, "readers");
+    this.#commits = commitsOf(stream(options.seed, "commits"));
   }
 
   async open(): Promise<StorageEngine> {
@@ -70,7 +70,7 @@ class Churn {
         this.#openReader(engine, 0.45 * roundMs);
       }
       if (this.#readers.length < 3 && this.#chance.happens(1 / 2000))
-        this.#openReader(engine, this.#chance.between(0, roundMs / 40));
+        this.#openReader(engine, this.#chance.uniform(0, roundMs / 40));
       this.#closeReaders(performance.now());
       if (performance.now() > checkMs) {
         checkMs += roundMs / 4;
@@ -133,7 +133,7 @@ class Churn {
   }
 }
 
-function* commitsOf(chance: Chance): Generator<Commit, never> {
+function* commitsOf(chance: Stream): Generator<Commit, never> {
   for (;;) yield* chance.one(Object.values(WORKLOADS))(chance);
 }
 

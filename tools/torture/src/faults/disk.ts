@@ -4,7 +4,7 @@ import { cpSync, existsSync, lstatSync, readdirSync, rmSync, writeFileSync } fro
 import { cp, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { atExit } from "@rookery/testkit/cleanup";
 import { run, start } from "@rookery/testkit/process";
 import type { Member } from "../ensemble.ts";
@@ -99,7 +99,7 @@ export async function touchAndEnd(injection: Injection): Promise<void> {
   for (const server of all) await serves(ensemble, server);
   const isOrderly = fault.kind === "touch-restart";
   const touches = ensemble.members.map(async (member) => {
-    const touched = await touchFiles(member, Chance.stream(fault.pick, `touch ${member.server}`));
+    const touched = await touchFiles(member, stream(fault.pick, `touch ${member.server}`));
     if (isOrderly) await ensemble.shutDown(member.server);
     else if (!(await sleep(lastsMs).then(() => happens(HAPPENS_MS_MAX, touched.isLeft))))
       context.onIncident(`server ${member.server} still uses a segment that another program has touched`);

@@ -1,7 +1,7 @@
 /** What all faults share: their surroundings, the servers that they may hit, and how they end. */
 import { renameSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import type { Ensemble } from "../ensemble.ts";
 import type { PoweredDisk } from "../power.ts";
 import type { Fault } from "../schedule.ts";
@@ -47,7 +47,7 @@ export interface Injection {
   readonly fault: Fault;
   readonly context: FaultContext;
   readonly ensemble: Ensemble;
-  readonly chance: Chance;
+  readonly chance: Stream;
   readonly voters: readonly number[];
   readonly all: readonly number[];
   /** A random voter if there is no leader. */
@@ -63,7 +63,7 @@ export interface Injection {
 
 export async function injectionOf(fault: Fault, context: FaultContext): Promise<Injection> {
   const { ensemble } = context;
-  const chance = new Chance(fault.pick);
+  const chance = stream(fault.pick);
   const voters = ensemble.members.filter(({ observer }) => !observer).map(({ server }) => server);
   const all = ensemble.members.map(({ server }) => server);
   const leader = (await ensemble.leader()) ?? chance.one(voters);

@@ -63,9 +63,9 @@ export async function flapLinks({ ensemble, chance, all, lastsMs }: Injection): 
     for (const [from, to] of allPairs(all)) {
       if (chance.happens(0.3)) ensemble.links.cut(from, to);
     }
-    await sleep(chance.between(100, 800));
+    await sleep(chance.uniform(100, 800));
     ensemble.links.heal();
-    await sleep(chance.between(0, 400));
+    await sleep(chance.uniform(0, 400));
   }
 }
 
@@ -75,7 +75,7 @@ export function resetLinks({ ensemble, on }: Injection): Active {
 }
 
 export function slowLinks({ ensemble, chance, all, on }: Injection): Active {
-  for (const [from, to] of allPairs(all)) ensemble.links.delay(from, to, chance.between(20, 150));
+  for (const [from, to] of allPairs(all)) ensemble.links.delay(from, to, chance.uniform(20, 150));
   return on("", () => ensemble.links.heal());
 }
 
@@ -150,13 +150,13 @@ async function stallConnections({ ensemble, chance, all, lastsMs }: Injection): 
       ? outgoing[0]
       : chance.shuffled([...outgoing, ...ensemble.links.connections(other, leader)])[0];
     connection?.stall(isBusiest ? COUNTED_WRITES.bytes : undefined);
-    await sleep(chance.between(400, 1000));
+    await sleep(chance.uniform(400, 1000));
     const ending = chance.one(["resume", "reset", "kill"]);
     if (ending === "kill") await ensemble.kill(leader);
     if (ending !== "resume") connection?.destroy();
     ensemble.links.heal();
     if (ending === "kill") ensemble.start(leader);
-    await sleep(chance.between(100, 500));
+    await sleep(chance.uniform(100, 500));
   }
 }
 

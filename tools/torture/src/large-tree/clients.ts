@@ -1,7 +1,7 @@
 /** Clients that create a large tree, and that then use it at random. A lost connection or a wrong result rejects. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import type { Chance } from "@rookery/testkit/chance";
+import type { Stream } from "@rookery/stage/chance";
 import { RawClient } from "@rookery/testkit/client";
 
 export const CHILDREN = 1000;
@@ -81,7 +81,7 @@ export const kindsOf = (watches: number): Readonly<Record<string, Kind>> => ({
 });
 
 /** Resolves to the latencies, in milliseconds. */
-export async function use(port: number, kind: Kind, parents: number, chance: Chance, ms: number): Promise<number[]> {
+export async function use(port: number, kind: Kind, parents: number, chance: Stream, ms: number): Promise<number[]> {
   const client = await open(port);
   const latencies: number[] = [];
   for (const untilMs = performance.now() + ms; performance.now() < untilMs; ) {

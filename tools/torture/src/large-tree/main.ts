@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { stream } from "@rookery/stage/chance";
 import { dropCaches } from "@rookery/testkit/cgroups";
-import { Chance } from "@rookery/testkit/chance";
 import { exitOnSignals, temporaryDirectory } from "@rookery/testkit/cleanup";
 import { describeFlags, readFlags, text, UsageError, type Values, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun, until } from "@rookery/testkit/process";
@@ -67,7 +67,7 @@ async function run(options: Values<typeof FLAGS>): Promise<void> {
     const kinds = Object.entries(kindsOf(options.watches)).map(async ([name, kind]) => {
       const clients = servers.flatMap(({ port }, server) =>
         Array.from({ length: kind.clients }, (_, client) =>
-          use(port, kind, parents, Chance.stream(options.seed, `${name} ${server} ${client}`), options.seconds * 1000),
+          use(port, kind, parents, stream(options.seed, `${name} ${server} ${client}`), options.seconds * 1000),
         ),
       );
       const latencies = await Promise.all(clients).catch((error: Error) => {

@@ -3,7 +3,7 @@
  * acknowledged one left, so the next write to a znode notices a lost one.
  */
 import { type Client, connect, isCoordinationError, type Stat } from "@rookery/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { until } from "@rookery/testkit/process";
 import { dataOf, type Expected, pathOf } from "./tree.ts";
 
@@ -38,7 +38,7 @@ export class Load {
   readonly #history: Acknowledged[] = [];
   readonly #inFlight = new Set<number>();
   readonly #notified = new Set<string>();
-  readonly #chance = Chance.stream(1, "size");
+  readonly #chance = stream(1, "size");
   #fail: (error: Error) => void = () => {};
   #timer: NodeJS.Timeout | undefined;
   #seen = { writes: 0, pauseMs: 0, slowestMs: 0 };

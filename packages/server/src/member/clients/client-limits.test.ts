@@ -1,5 +1,5 @@
 import { CreateFlag, digestId, OPEN_ACL, OpCode, type Zxid } from "@rookery/protocol/client";
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
 import { ask, type HandTransport, request, rig } from "../../../test/harness.ts";
@@ -236,7 +236,7 @@ describe("a connection above the limit", () => {
 });
 
 it.each([1, 2, 3])("under random load, replies keep their order and no limit is exceeded (seed %i)", async (seed) => {
-  const chance = Chance.stream(seed, "limits");
+  const chance = stream(seed, "limits");
   const limits = { requestsPerSecond: 100, watches: 20, ephemerals: 10 };
   const { open, send, runtime, member } = await start({ "address:*": limits });
   const clients = [await open(), await open(), await open()];
@@ -244,7 +244,7 @@ it.each([1, 2, 3])("under random load, replies keep their order and no limit is 
   const answered = clients.map((): number[] => []);
   for (let ms = 0; ms < 8000; ms += 50) {
     const at = chance.one([0, 1, 2]);
-    for (let left = ms < 3000 ? chance.between(0, 20) : 0; left >= 1; left--) {
+    for (let left = ms < 3000 ? chance.uniform(0, 20) : 0; left >= 1; left--) {
       const xid = ++(sent[at] as number);
       const frames = [ephemeral(xid), ask.exists(xid, `/w${xid}`, true), ask.set(xid, "/", "x"), ask.get(xid, "/")];
       send(clients[at] as HandTransport, chance.one(frames));

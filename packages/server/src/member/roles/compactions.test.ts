@@ -1,5 +1,5 @@
 /** `COMPACTION_SEEDS=200 SEED=7 pnpm exec vitest run roles/compactions` runs more seeds. */
-import { Chance } from "@rookery/testkit/chance";
+import { stream } from "@rookery/stage/chance";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterOptions } from "../../../test/cluster.ts";
 
@@ -63,7 +63,7 @@ describe("compactions in an ensemble", () => {
   it.each(Array.from({ length: count }, (_, at) => first + at))(
     "compactions never overlap under crashes, cuts and delays, and all come to an end (seed %i)",
     async (seed) => {
-      const chance = Chance.stream(seed, "compactions");
+      const chance = stream(seed, "compactions");
       const ensemble = await Compacting.start({ voters: chance.one([3, 5]), observers: chance.below(2) });
       const { cluster, due } = ensemble;
       ensemble.durationMs = () => chance.one([10, 1000, 4000, 15_000]);

@@ -11,9 +11,9 @@ import { connect as connectTls } from "node:tls";
 import type { Worker } from "node:worker_threads";
 import { pemPair, toPem } from "@rookery/credentials";
 import { OpCode } from "@rookery/protocol/client";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { openMemoryEngine } from "@rookery/storage";
 import { descriptorLimit, nextDescriptor } from "@rookery/storage/internal";
-import { Chance } from "@rookery/testkit/chance";
 import { RawClient } from "@rookery/testkit/client";
 import fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -81,7 +81,7 @@ async function serve(options: Partial<ServerOptions> = {}) {
 const set = (client: RawClient, path: string, data: Buffer) => client.call(OpCode.setData, { path, data, version: -1 });
 const holds = async (client: RawClient, path: string, expected: Buffer) =>
   expected.equals((await client.call(OpCode.getData, { path, watch: false })).data ?? Buffer.alloc(0));
-const LARGE = Buffer.alloc(1_000_000, new Chance(1).bytes(251));
+const LARGE = Buffer.alloc(1_000_000, stream(1).bytes(251));
 
 it.runIf(process.env.ROOKERY_IO_THREADS !== undefined)(
   "Node supports I/O threads if the test run requires them",
@@ -103,7 +103,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
   it("a server with I/O threads answers pipelines of any sizes in order, to clients that read in bursts", async () => {
     await using rig = await serve();
     expect([await rig.metric("io_threads"), rig.workers.length]).toEqual([2, 2]);
-    const run = async (kind: Kind, chance: Chance) => {
+    const run = async (kind: Kind, chance: Stream) => {
       const { client, socket } = await rig.open(kind);
       const path = `/${client.id}`;
       await client.create(path);
@@ -123,7 +123,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
       await client.close();
     };
     const property = fc.asyncProperty(fc.nat(), async (seed) => {
-      await Promise.all([...KINDS, ...KINDS].map((kind, at) => run(kind, new Chance(seed + at))));
+      await Promise.all([...KINDS, ...KINDS].map((kind, at) => run(kind, stream(seed + at))));
     });
     await fc.assert(property, { numRuns: 2, endOnFailure: true });
     const counts = ["long_reply_memory_bytes", "unread_memory_bytes", "num_alive_connections"];

@@ -1,4 +1,4 @@
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { OutputPart } from "../../runtime-interfaces.ts";
@@ -20,11 +20,11 @@ function arenaOf(size: number) {
 }
 
 /** The pattern's length is prime, so a misplaced block differs. */
-const patterned = (chance: Chance, length: number) => Buffer.alloc(length, chance.bytes(251));
+const patterned = (chance: Stream, length: number) => Buffer.alloc(length, chance.bytes(251));
 
 it("a chunk has exactly the requested bytes, however often the arena wraps around", () => {
   const property = fc.property(fc.nat(), (seed) => {
-    const chance = new Chance(seed);
+    const chance = stream(seed);
     const { sendChunk } = arenaOf(2 << 20);
     const values = [5000, 70_000, 300_000, 900_000, 1_500_000].map((length) => patterned(chance, length));
     const own = Buffer.alloc(100_000);
@@ -50,7 +50,7 @@ it("a chunk has exactly the requested bytes, however often the arena wraps aroun
 
 it("the arena stores a shared value once, for any number of readers at any position", () => {
   const { sendChunk, counts } = arenaOf(4 << 20);
-  const value = patterned(new Chance(1), 200_000);
+  const value = patterned(stream(1), 200_000);
   for (let reader = 0; reader < 20; reader++) {
     for (let at = 0; at < value.length; at += 16_384 + reader)
       sendChunk([{ bytes: value.subarray(0), isShared: true }], at, 16_384 + reader);
