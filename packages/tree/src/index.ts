@@ -15,12 +15,13 @@ export {
   type ReplyParts,
 } from "./reads/reads.ts";
 export type { Size, Weight } from "./reads/weights.ts";
+export type { TreeSession } from "./session.ts";
 export { fetchInTurns } from "./store/fetching.ts";
 export type { Prefetch, Wanted } from "./store/prefetch.ts";
 export { STATE_TABLES } from "./store/schema.ts";
 export type { RecordedDigest } from "./store/state-digest.ts";
 export type { NewZnode, StoredZnode } from "./store/stored.ts";
-export { Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
+export { Tree, type TreeCommit, type TreeOptions } from "./tree.ts";
 export {
   type ReadBound,
   type Registration,

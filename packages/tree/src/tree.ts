@@ -1,11 +1,11 @@
 /**
  * The replicated state: what committed transactions do to znodes and sessions. Every member computes it from the same
- * transactions, byte for byte. The cache, the commits and the other parts have files of their own. The tree makes them
- * and leads to them.
+ * transactions, byte for byte. The cache, the digest, the commits, the start and the other parts have files of their
+ * own. The tree creates them, and delegates to them.
  */
 
 import type { LogPosition, StateChange, StateSnapshot, StateStore } from "@rookery/storage";
-import { type AclList, OPEN_ACL_BYTES } from "./acl.ts";
+import type { AclList } from "./acl.ts";
 import { Children } from "./children/children.ts";
 import { CreationOrders } from "./children/creation-order.ts";
 import { type Listed, namesToRead } from "./children/listing.ts";
@@ -13,59 +13,23 @@ import { Listings } from "./children/listings.ts";
 import { type PageStart, pageOf } from "./children/page.ts";
 import { Tallies } from "./reads/tallies.ts";
 import { measure, type Size, type Weight, weigh } from "./reads/weights.ts";
+import type { TreeSession } from "./session.ts";
+import { bootstrap, open } from "./start.ts";
 import { endOf, Pace } from "./steps.ts";
 import { AclRegister } from "./store/acl-register.ts";
 import { BufferedStore } from "./store/buffered-store.ts";
 import { ZnodeCache } from "./store/cache.ts";
 import { Commits } from "./store/commits.ts";
+import { headerIn, Meta } from "./store/meta.ts";
 import { holds, type Prefetch, prefetch, type Wanted } from "./store/prefetch.ts";
 import { Scanner } from "./store/scanner.ts";
-import {
-  CONSENSUS_KEY,
-  DIGEST_SINCE_FORMAT,
-  EPOCH_MEMBERS_KEY,
-  FORMAT_WITHOUT_MEMBERS,
-  FORMATS_KEY,
-  formatIn,
-  MEMBERS_KEY,
-  META_KEY,
-  nodeKey,
-  rowOfFormat,
-  rowOfUnconfirmedRoot,
-  sessionIn,
-  sessionValue,
-  TABLE,
-  TREE_FORMAT,
-  unconfirmedRootIn,
-} from "./store/schema.ts";
+import { nodeKey, sessionValue } from "./store/schema.ts";
 import { type RecordedDigest, StateDigest } from "./store/state-digest.ts";
 import { TextSet } from "./text-keys.ts";
 import { type WatchLimits, WatchManager } from "./watches.ts";
 import { Collector } from "./writes/collector.ts";
 import { countedBy, Quotas } from "./writes/quotas.ts";
-import {
-  decodeRecord,
-  KIND,
-  type Kind,
-  newWire,
-  newWireIn,
-  recordBytesOf,
-  STAT,
-  TOUCHED,
-  writeHeader,
-  Znode,
-} from "./znode.ts";
-
-/** A session in the state. It lives until a transaction closes it. */
-export interface TreeSession {
-  readonly id: bigint;
-  /** The timeout granted at creation, in milliseconds. Only another creation of the same session changes it. */
-  timeoutMs: number;
-  /** The hash of its password, if its creation had one. The digest leaves it out, because release 1.8 ignores it. */
-  readonly passwordHash: Uint8Array | undefined;
-  /** The paths of the session's ephemerals. */
-  readonly ephemerals: Set<string>;
-}
+import { KIND, type Kind, newWire, newWireIn, recordBytesOf, STAT, TOUCHED, writeHeader, Znode } from "./znode.ts";
 
 /** How often a request may wait for the disk before it is answered over several time slices. */
 const STALLS_AT_ONCE = 3;
@@ -152,16 +116,7 @@ export class Tree {
   private at: LogPosition;
   private holders = 0;
   private nextNodeId = 1;
-  private consensusBytes: Uint8Array = EMPTY;
-  private consensusDirty = false;
-  private membersBytes: Uint8Array | undefined;
-  private membersDirty = false;
-  private formatHeld: number | undefined;
-  private formatDirty = false;
-  private epochMembersBytes: Uint8Array | undefined;
-  private epochMembersDirty = false;
-  private unconfirmedAversion: number | undefined;
-  private unconfirmedDirty = false;
+  private readonly meta: Meta;
   private readonly digests = new StateDigest();
 
   constructor(store: StateStore, options: TreeOptions) {
@@ -192,9 +147,17 @@ export class Tree {
       () => this.scanner(),
       (path, snapshot) => this.commits.unstored(path, snapshot),
     );
-    const meta = store.get(TABLE.meta, META_KEY);
-    if (meta === undefined) this.bootstrap();
-    else this.open(Buffer.from(meta));
+    const header = headerIn(store);
+    this.meta = new Meta(header === undefined ? undefined : this.store);
+    const { acls, cache, commits, children, digests, sessions } = this;
+    const parts = { store: this.store, acls, cache, commits, children, digests, sessions };
+    const counters = header === undefined ? bootstrap(parts) : open(parts, header);
+    this.nextNodeId = counters.nextNodeId;
+    this.nodeCount = counters.nodeCount;
+    this.ephemeralCount = counters.ephemeralCount;
+    this.dataBytes = counters.dataBytes;
+    this.lastSession = counters.lastSession;
+    if (header !== undefined) this.quotas.load();
     this.digests.mark();
     this.digests.keepRecentFrom(this.applied);
   }
@@ -350,8 +313,8 @@ export class Tree {
    * it.
    */
   visitDescendants(node: Znode, visit: (descendant: Znode) => void): void {
-    const open: Znode[] = [node];
-    for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    const waiting: Znode[] = [node];
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
       if (next.numChildren === 0) continue;
       const prefix = next.path === "/" ? "/" : `${next.path}/`;
       for (const name of this.childrenOf(next)) {
@@ -359,7 +322,7 @@ export class Tree {
         const child = this.cache.visit(path, name, next);
         if (child === undefined || !child.exists) throw new Error(`${path} is listed and absent`);
         visit(child);
-        open.push(child);
+        waiting.push(child);
       }
     }
   }
@@ -674,10 +637,7 @@ export class Tree {
 
   setAcl(path: string, acl: AclList, aversion: number, unconfirmed = false): Znode {
     const node = this.existing(path);
-    if (unconfirmed) {
-      this.unconfirmedAversion = aversion;
-      this.unconfirmedDirty = true;
-    }
+    if (unconfirmed) this.meta.unconfirmedRoot.set(aversion);
     this.touch(node);
     this.acls.use(node.acl, -1);
     this.acls.use(acl, 1);
@@ -692,7 +652,7 @@ export class Tree {
    * no operators. One that came from ZooKeeper or from an earlier release counts as an operator's.
    */
   get isRootUnconfirmed(): boolean {
-    return this.cache.root.aversion === this.unconfirmedAversion;
+    return this.cache.root.aversion === this.meta.unconfirmedRoot.value;
   }
 
   /** Replaces data without a new version or time, and without an event. Only quota usage does so. */
@@ -741,48 +701,44 @@ export class Tree {
    * was anything.
    */
   get consensus(): Uint8Array {
-    return this.consensusBytes;
+    return this.meta.consensus.value;
   }
 
   /** The bytes go with the next commit. They belong to the tree from now on. */
   setConsensus(bytes: Uint8Array): void {
-    this.consensusBytes = bytes;
-    this.consensusDirty = true;
+    this.meta.consensus.set(bytes);
   }
 
   /** Who belongs to the ensemble, in the form of the caller. Undefined unless a reconfiguration has set it. */
   get members(): Uint8Array | undefined {
-    return this.membersBytes;
+    return this.meta.members.value;
   }
 
   /** The bytes go with the next commit. They belong to the tree from now on. Undefined takes them out of the state. */
   setMembers(bytes: Uint8Array | undefined): void {
-    this.membersBytes = bytes;
-    this.membersDirty = true;
+    this.meta.members.set(bytes);
   }
 
   /** The format of the ensemble's data and messages. Undefined in old data, until a leader has logged it. */
   get format(): number | undefined {
-    return this.formatHeld;
+    return this.meta.format.value;
   }
 
   /** It is stored with the next commit. */
   setFormat(format: number): void {
-    this.formatHeld = format;
-    this.formatDirty = true;
+    this.meta.format.set(format);
   }
 
   /**
    * The members that the start of an epoch has recorded, in the caller's encoding. Undefined if no epoch has.
    */
   get epochMembers(): Uint8Array | undefined {
-    return this.epochMembersBytes;
+    return this.meta.epochMembers.value;
   }
 
   /** The bytes go with the next commit. They belong to the tree from now on. */
   setEpochMembers(bytes: Uint8Array): void {
-    this.epochMembersBytes = bytes;
-    this.epochMembersDirty = true;
+    this.meta.epochMembers.set(bytes);
   }
 
   private existing(path: string, isDecoded = false): Znode {
@@ -801,7 +757,7 @@ export class Tree {
   get digest(): number | undefined {
     if (this.busy) return this.digestOf(this.applied.index);
     this.settle();
-    return this.digests.isKnown ? this.digests.sum.value : undefined;
+    return this.digests.known?.value;
   }
 
   /**
@@ -882,18 +838,9 @@ export class Tree {
     if (this.commits.isInFlight) throw new Error("a commit is in flight");
     if (this.busy) throw new Error(`a commit in the middle of entry ${this.at.index}`);
     this.settle();
-    const { applied } = this;
-    const meta: StateChange[] = [{ table: TABLE.meta, key: META_KEY, value: this.encodeMeta() }];
-    if (this.consensusDirty) meta.push({ table: TABLE.meta, key: CONSENSUS_KEY, value: this.consensusBytes });
-    if (this.membersDirty) meta.push({ table: TABLE.meta, key: MEMBERS_KEY, value: this.membersBytes });
-    if (this.formatDirty) meta.push(rowOfFormat(this.formatHeld as number));
-    this.formatDirty = false;
-    if (this.epochMembersDirty) meta.push({ table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: this.epochMembersBytes });
-    if (this.unconfirmedDirty) meta.push(rowOfUnconfirmedRoot(this.unconfirmedAversion as number));
-    this.unconfirmedDirty = false;
-    this.consensusDirty = false;
-    this.membersDirty = false;
-    this.epochMembersDirty = false;
+    const { applied, nextNodeId, nodeCount, ephemeralCount, dataBytes, lastSession } = this;
+    const counters = { nextNodeId, nodeCount, ephemeralCount, dataBytes, lastSession };
+    const meta = this.meta.take({ counters, nextAclId: this.acls.nextId, digest: this.digests.known });
     this.digests.mark();
     return { changes: yield* this.commits.taking(applied.index, meta), applied };
   }
@@ -923,105 +870,7 @@ export class Tree {
     this.creationOrders.bytesMax = cacheBytesMax * ORDERS_SHARE;
     this.listings.kept.bytesMax = replyCacheBytesMax;
   }
-
-  // ── Start ──────────────────────────────────────────────────────────────────────────────────────────────────
-
-  /**
-   * Makes the four znodes with which every tree begins. All their times and zxids are 0. Source: ZooKeeper 3.9,
-   * DataTree.
-   */
-  private bootstrap(): void {
-    const readOnly = this.aclOf(READ_ONLY_ACL_BYTES);
-    this.seed(this.cache.root, undefined);
-    const system = this.seed(new Znode("/zookeeper", "zookeeper", this.cache.root.id, this.openAcl), this.cache.root);
-    this.seed(new Znode("/zookeeper/quota", "quota", system.id, this.openAcl), system);
-    const config = this.seed(new Znode("/zookeeper/config", "config", system.id, readOnly), system);
-    config.writeInt(STAT.aversion, -1);
-    this.acls.use(readOnly, 1);
-  }
-
-  private seed(node: Znode, parent: Znode | undefined): Znode {
-    this.touch(node);
-    node.exists = true;
-    node.id = this.nextNodeId++;
-    node.wire = newWire(EMPTY);
-    this.nodeCount++;
-    this.dataBytes += node.path.length;
-    if (parent !== undefined) {
-      this.cache.remember(node);
-      this.commits.mark(node);
-      this.children.onChanged(parent, node.name, true, false);
-    }
-    this.commits.mark(node);
-    this.cache.recost(node);
-    return node;
-  }
-
-  private open(meta: Buffer): void {
-    const format = meta.readUInt32BE(0);
-    if (format > TREE_FORMAT)
-      throw new Error(`the state has tree format ${format}; this version reads up to ${TREE_FORMAT}`);
-    this.nextNodeId = meta.readUIntBE(4, 6);
-    this.acls.nextId = meta.readUIntBE(10, 6);
-    this.nodeCount = meta.readUIntBE(16, 6);
-    this.ephemeralCount = meta.readUIntBE(22, 6);
-    this.dataBytes = meta.readUIntBE(28, 6);
-    this.lastSession = meta.readBigInt64BE(34);
-    this.digests.isKnown = format >= DIGEST_SINCE_FORMAT && meta[42] === 1;
-    if (this.digests.isKnown) {
-      this.digests.sum.high = meta.readUInt32BE(43);
-      this.digests.sum.low = meta.readInt32BE(47);
-    }
-    const consensus = this.store.get(TABLE.meta, CONSENSUS_KEY);
-    if (consensus !== undefined) this.consensusBytes = Uint8Array.from(consensus);
-    const members = this.store.get(TABLE.meta, MEMBERS_KEY);
-    if (members !== undefined) this.membersBytes = Uint8Array.from(members);
-    const formats = this.store.get(TABLE.meta, FORMATS_KEY);
-    if (formats !== undefined) this.formatHeld = formatIn(formats);
-    const epochMembers = this.store.get(TABLE.meta, EPOCH_MEMBERS_KEY);
-    if (epochMembers !== undefined) this.epochMembersBytes = Uint8Array.from(epochMembers);
-    this.unconfirmedAversion = unconfirmedRootIn(this.store);
-    const root = this.store.get(TABLE.node, nodeKey(0, "").key);
-    if (root === undefined) throw new Error("the state has no root");
-    const { aclId } = decodeRecord(this.cache.root, root);
-    this.cache.setAcl(this.cache.root, this.acls.fetch(aclId));
-    const all = { from: new Uint8Array(0), to: Buffer.alloc(32, 0xff) };
-    this.store.scan(TABLE.session, all, (key, value) => {
-      const id = Buffer.from(key).readBigInt64BE(0);
-      this.sessions.set(id, { id, ...sessionIn(value), ephemerals: new TextSet() });
-    });
-    this.store.scan(TABLE.ephemeral, all, (key, value) => {
-      const owner = Buffer.from(key).readBigInt64BE(0);
-      this.sessions.get(owner)?.ephemerals.add(Buffer.from(value).toString("utf8"));
-    });
-    this.quotas.load();
-  }
-
-  private encodeMeta(): Buffer {
-    const out = Buffer.alloc(51);
-    out.writeUInt32BE(this.membersBytes === undefined ? FORMAT_WITHOUT_MEMBERS : TREE_FORMAT, 0);
-    out.writeUIntBE(this.nextNodeId, 4, 6);
-    out.writeUIntBE(this.acls.nextId, 10, 6);
-    out.writeUIntBE(this.nodeCount, 16, 6);
-    out.writeUIntBE(this.ephemeralCount, 22, 6);
-    out.writeUIntBE(this.dataBytes, 28, 6);
-    out.writeBigInt64BE(this.lastSession, 34);
-    if (this.digests.isKnown) {
-      out[42] = 1;
-      out.writeUInt32BE(this.digests.sum.high, 43);
-      out.writeInt32BE(this.digests.sum.low, 47);
-    }
-    return out;
-  }
 }
-
-const EMPTY = new Uint8Array(0);
-/** world:anyone:r in the wire's form. */
-const READ_ONLY_ACL_BYTES: Uint8Array = (() => {
-  const bytes = Buffer.from(OPEN_ACL_BYTES);
-  bytes.writeInt32BE(1, 4);
-  return bytes;
-})();
 
 export function parentOf(path: string): string {
   const slash = path.lastIndexOf("/");

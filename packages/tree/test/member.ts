@@ -35,11 +35,12 @@ import {
 import { EPOCH_START } from "@rookery/storage/internal";
 import { type AclList, type Identity, permits } from "../src/acl.ts";
 import { answerRead, type Reader } from "../src/reads/reads.ts";
+import type { TreeSession } from "../src/session.ts";
 import { countState } from "../src/store/digest.ts";
 import { Scanner } from "../src/store/scanner.ts";
 import { STATE_TABLES } from "../src/store/schema.ts";
 import type { LargeMap } from "../src/text-keys.ts";
-import { Tree, type TreeOptions, type TreeSession } from "../src/tree.ts";
+import { Tree, type TreeOptions } from "../src/tree.ts";
 import { applyTransaction, type OperationResult } from "../src/writes/apply.ts";
 import { type PrepareConfig, Preparer, type Requester } from "../src/writes/prepare.ts";
 import { encodeTransaction, type Transaction } from "../src/writes/transaction.ts";

@@ -27,10 +27,11 @@ import {
 import { type AclList, type AuthConfig, encodeAcl, type Identity, permits, shownUser } from "../acl.ts";
 import { pageByCreation } from "../children/creation-page.ts";
 import type { Listed } from "../children/listing.ts";
+import type { TreeSession } from "../session.ts";
 import { endOf, Pace } from "../steps.ts";
 import { NAME_KEY_BYTES_MAX } from "../store/schema.ts";
 import { TextSet } from "../text-keys.ts";
-import type { Tree, TreeSession } from "../tree.ts";
+import type { Tree } from "../tree.ts";
 import type { Watcher } from "../watches.ts";
 import { SHARED_BYTES_MIN, STAT, type Znode } from "../znode.ts";
 

@@ -29,7 +29,7 @@ export class StateDigest {
    * covers only what changed since the state was opened.
    */
   readonly sum = new Digest();
-  isKnown = true;
+  private isKnown = true;
   /** Znodes with the flag {@link TOUCHED}. */
   private readonly touched: Znode[] = [];
   /** {@link sum} as of the commit that was taken last, or as of the opening of the state. */
@@ -40,6 +40,19 @@ export class StateDigest {
   private recentTo = 0;
   /** The digests as of every 128th zxid applied since the tree was opened, oldest first, at most 1,024. */
   readonly log: RecordedDigest[] = [];
+
+  /** {@link sum}, if it is the digest of the complete state. */
+  get known(): Digest | undefined {
+    return this.isKnown ? this.sum : undefined;
+  }
+
+  /** Begins with the digest of a stored state. Undefined if that was written without one. */
+  restore(stored: Pick<Digest, "high" | "low"> | undefined): void {
+    this.isKnown = stored !== undefined;
+    if (stored === undefined) return;
+    this.sum.high = stored.high;
+    this.sum.low = stored.low;
+  }
 
   /** The digest as of an entry of the log, if it is known. */
   of(index: number, { index: last }: LogPosition): number | undefined {

@@ -3,10 +3,12 @@
  * {@link rowsOfState} makes the rows of a new state from znodes that come from elsewhere. Backups, exports and imports
  * use this. They see a whole state once, in the order of its keys.
  */
+
 import type { StateChange, StateReader } from "@rookery/storage";
 import { AclList, OPEN_ACL_BYTES } from "../acl.ts";
 import { dueOf } from "../writes/due.ts";
 import { decodeRecord, encodeRecord, KIND, type Kind, longNameOf, Znode } from "../znode.ts";
+import { headerRow } from "./meta.ts";
 import { ALL_KEYS } from "./scanner.ts";
 import {
   aclBytesKey,
@@ -15,7 +17,6 @@ import {
   dueKey,
   ephemeralKey,
   FORMAT_WITHOUT_MEMBERS,
-  META_KEY,
   nameInKey,
   nodeKey,
   parentInKey,
@@ -178,15 +179,9 @@ export function* rowsOfState(state: NewState): Generator<StateChange, void> {
     lists.set(key, list);
   }
   yield { table: TABLE.meta, key: CONSENSUS_KEY, value: consensus };
-  const meta = Buffer.alloc(51);
-  meta.writeUInt32BE(FORMAT_WITHOUT_MEMBERS, 0);
-  meta.writeUIntBE(nodeCount + 1, 4, 6);
-  meta.writeUIntBE(lists.size + 2, 10, 6);
-  meta.writeUIntBE(nodeCount, 16, 6);
-  meta.writeUIntBE(ephemeralCount, 22, 6);
-  meta.writeUIntBE(dataBytes, 28, 6);
-  meta.writeBigInt64BE(newestOf(sessions.keys()), 34);
-  yield { table: TABLE.meta, key: META_KEY, value: meta };
+  const lastSession = newestOf(sessions.keys());
+  const counters = { nextNodeId: nodeCount + 1, nodeCount, ephemeralCount, dataBytes, lastSession };
+  yield headerRow(FORMAT_WITHOUT_MEMBERS, { counters, nextAclId: lists.size + 2, digest: undefined });
   if (unconfirmedRoot !== undefined) yield rowOfUnconfirmedRoot(unconfirmedRoot);
 
   const ephemerals: StateChange[] = [];
