@@ -196,6 +196,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -421,6 +424,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -501,6 +507,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -926,6 +935,9 @@ importers:
         specifier: workspace:*
         version: link:../zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -951,6 +963,9 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -1003,6 +1018,9 @@ importers:
 
   tools/behaviour:
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -1067,6 +1085,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
@@ -1170,6 +1191,9 @@ importers:
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1229,6 +1253,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit

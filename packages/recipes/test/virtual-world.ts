@@ -13,7 +13,7 @@ import { STATE_TABLES } from "@rookery/server";
 import { DEFAULT_OPTIONS, Member, type Runtime, SILENT } from "@rookery/server/internal";
 import { Clock, timersOn } from "@rookery/stage";
 import { openMemoryEngine } from "@rookery/storage";
-import { Chance } from "@rookery/testkit/chance";
+import { type Stream, stream } from "@rookery/stage/chance";
 import { onTestFinished } from "vitest";
 
 interface Limits {
@@ -50,7 +50,7 @@ interface LinkState {
 }
 
 export interface VirtualWorld {
-  readonly chance: Chance;
+  readonly chance: Stream;
   /** A client whose round trips take this long on average. Each direction varies by `jitter`, a share of that. */
   client(roundTripMs: number, jitter?: number, options?: Limits): Promise<Client>;
   linkOf(client: Client): Link;
@@ -77,8 +77,8 @@ export async function inVirtualTime<T>(
     after,
     every,
   };
-  const network = Chance.stream(seed, "network");
-  const random = Chance.stream(seed, "random");
+  const network = stream(seed, "network");
+  const random = stream(seed, "random");
   const links: LinkState[] = [];
   const linksByClient = new Map<Client, LinkState>();
   let busyUntilMs = 0;
@@ -99,7 +99,7 @@ export async function inVirtualTime<T>(
     [globalThis, "clearTimeout", (timer?: { stop?(): void }) => timer?.stop?.()],
     [performance, "now", () => clock.now + blockedMs],
     [Date, "now", runtime.wallMs],
-    [Math, "random", () => random.fraction()],
+    [Math, "random", () => random.unit()],
     // A client's port is the number of its link.
     [net, "connect", ({ port }: { port: number }) => dial(member, clock, port, links[port - 1] as LinkState)],
   ]);
@@ -111,10 +111,10 @@ export async function inVirtualTime<T>(
       { ...ports, bootId: 1, secret: new Uint8Array(32), jitterSeed: seed },
     );
     return act({
-      chance: Chance.stream(seed, "load"),
+      chance: stream(seed, "load"),
       client(roundTripMs, jitter = 0.2, limits) {
         const link: LinkState = {
-          latencyMs: () => (roundTripMs / 2) * network.between(1 - jitter, 1 + jitter),
+          latencyMs: () => (roundTripMs / 2) * network.uniform(1 - jitter, 1 + jitter),
           stalledUntilMs: { requests: 0, replies: 0 },
           delayMs: { requests: 0, replies: 0 },
           busyUntilMs: 0,
