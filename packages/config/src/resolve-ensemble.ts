@@ -23,7 +23,7 @@ import { entriesOf } from "./sources/file.ts";
 type MemberEntry = AnyMemberEntry<Assignment>;
 
 /** The ensemble's options without `vouched`, which comes from the file `initialize` and not from a setting. */
-export type Ensemble = Omit<EnsembleOptions, "vouched">;
+export type Ensemble = Omit<EnsembleOptions, "vouched" | "rewritesLines">;
 
 interface Settled {
   readonly ensemble: Ensemble | undefined;

@@ -13,8 +13,10 @@ export {
   readMembers,
   startOfEpochMembers,
   withEpochMembers,
+  withMarks,
   writeEpochMembers,
   writeEpochs,
+  writeMarks,
   writeMembers,
 } from "./stored-rows.ts";
 export { type AckEpoch, type Append, type AppendAck, ENTRY, type Hail, type NewEpoch, type Notify } from "./types.ts";

@@ -75,6 +75,22 @@ export function readEpochs(bytes: Uint8Array): readonly EpochRow[] {
   return rows;
 }
 
+/** Eight bytes for each row with a mark: epoch u32, mark u32. */
+export function writeMarks(rows: readonly EpochRow[]): Uint8Array {
+  const numbers = rows.flatMap(({ epoch, mark }) => (mark === undefined ? [] : [epoch, mark]));
+  const bytes = new Uint8Array(4 * numbers.length);
+  for (const [at, number] of numbers.entries()) viewOf(bytes).setUint32(4 * at, number, true);
+  return bytes;
+}
+
+/** Adds the stored marks to their epochs. */
+export function withMarks(rows: readonly EpochRow[], bytes: Uint8Array = new Uint8Array(0)): EpochRow[] {
+  const view = viewOf(bytes);
+  const marks = new Map<number, number>();
+  for (let at = 0; at + 8 <= bytes.length; at += 8) marks.set(view.getUint32(at, true), view.getUint32(at + 4, true));
+  return rows.map((row) => (marks.has(row.epoch) ? { ...row, mark: marks.get(row.epoch) } : row));
+}
+
 /** The newest configuration that an entry names. */
 export function newestOf(row: ConfigurationRow): Configuration {
   return configurationsOf(row).at(-1) as Configuration;

@@ -91,6 +91,7 @@ const ENSEMBLE_RULES: Readonly<Record<string, Rule>> = {
   leaderServes: boolean,
   vouched: boolean,
   autocreate: boolean,
+  rewritesLines: boolean,
   listenAttempts: integer(0),
   secure: boolean,
   secureAndPlain: boolean,

@@ -741,6 +741,36 @@ export class Tree {
     this.meta.epochMembers.set(bytes);
   }
 
+  /** What tells the epochs apart from those of a copy, in the caller's encoding. */
+  get marks(): Uint8Array | undefined {
+    return this.meta.marks.value;
+  }
+
+  /** The bytes go with the next commit. They belong to the tree from now on. */
+  setMarks(bytes: Uint8Array): void {
+    this.meta.marks.set(bytes);
+  }
+
+  /** The longest lease that a leader may give, in milliseconds. Undefined until a leader has logged it. */
+  get leaseMs(): number | undefined {
+    return this.meta.leaseMs.value;
+  }
+
+  /** It is stored with the next commit. */
+  setLeaseMs(ms: number): void {
+    this.meta.leaseMs.set(ms);
+  }
+
+  /** Whether this is the state of a new disk which has never caught up. */
+  get isFilling(): boolean {
+    return this.meta.isFilling.value;
+  }
+
+  /** It is stored with the next commit. */
+  setFilling(isFilling: boolean): void {
+    if (isFilling !== this.isFilling) this.meta.isFilling.set(isFilling);
+  }
+
   private existing(path: string, isDecoded = false): Znode {
     const node = this.cache.find(path, isDecoded);
     if (node === undefined)

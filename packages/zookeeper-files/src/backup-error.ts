@@ -24,6 +24,8 @@ export type BackupErrorCode =
   | "TOO_LARGE"
   /** The backup is encrypted, and its secret key was not given. */
   | "NO_KEY"
+  /** The backup is an ensemble's, and the restore does not say whether it replaces that ensemble or is a clone. */
+  | "NO_INTENT"
   /** A given key is malformed. */
   | "BAD_KEY";
 

@@ -2,10 +2,10 @@
 import type { Lineage } from "@rookery/protocol/peer";
 import { checksumOf } from "@rookery/storage/internal";
 import { sidOf } from "../ensemble/members.ts";
-import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
+import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 
 export type Settings = Pick<EnsembleOptions, "sid" | "members" | "clusterId" | "autocreate" | "vouched" | "rewritesLines"> &
-  Partial<Pick<ServerOptions, "autoJoin">>;
+  { readonly autoJoin?: boolean | undefined };
 
 export interface View {
   readonly settings: Settings;

@@ -4,7 +4,7 @@
  */
 
 import type { Entry, EpochRow } from "@rookery/consensus";
-import { ENTRY, newestOf, writeEpochMembers, writeEpochs } from "@rookery/consensus/internal";
+import { ENTRY, newestOf, writeEpochMembers, writeEpochs, writeMarks } from "@rookery/consensus/internal";
 import { OpCode } from "@rookery/protocol/client";
 import { applyInTurns, applyTransaction, fetchInTurns, type OperationResult, type Transaction } from "@rookery/tree";
 import { configWriteOf, decodeTransaction, isMove, sessionIdOf } from "@rookery/tree/internal";
@@ -240,6 +240,8 @@ export class Applier implements StateMachine {
     inFlight.own.passedIndex = entry.index;
     this.appliedInRun++;
     this.operationsInRun.add(1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS));
+    // mutation: marks-are-stored
+    if (entry.counter === 1) this.parts.base.tree.setMarks(writeMarks(this.epochsUpTo(entry)));
     if (entry.kind === ENTRY.epochStart) {
       this.parts.base.tree.advance(entry);
       this.parts.base.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));

@@ -52,6 +52,11 @@ export class MemberContext {
   /** Installing a snapshot replaces the tree, so no part may keep a reference to it. */
   tree: Tree;
   /** An orderly stop has begun. No more requests are dispatched, and those that were are still answered. */
+  /**
+   * The disk began empty, and has never caught up, so it holds only the beginning of the history. State commits record
+   * that for the next start.
+   */
+  isFilling = false;
   isDraining = false;
   isStopping = false;
   /**

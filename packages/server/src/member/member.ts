@@ -151,6 +151,7 @@ export class Member {
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations, firstOwnEpoch });
     const format = await storedFormat(base.tree, epochs, engine);
+    base.isFilling = options.ensemble !== undefined && (base.tree.applied.index === 0 || base.tree.isFilling);
     base.turn.begin();
     const member = new Member(base, boot, ports);
     member.formats.begin(format);
@@ -175,6 +176,7 @@ export class Member {
     this.times = peers?.times;
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers });
     const { membership, replication } = this;
+    replication.leases.logged = () => base.tree.leaseMs;
     this.identity = options.ensemble && new ClusterIdentity(base, options.ensemble, replication, membership);
     this.formats = new Formats(base);
     this.retention = new LogRetention(base, replication.core, ports.logEntriesKept);
@@ -222,6 +224,7 @@ export class Member {
     });
     this.roleChanges = new RoleChanges({
       ...parts,
+      identity: this.identity,
       snapshots,
       inFlight,
       writes,

@@ -23,6 +23,7 @@ import type { Leaderless } from "./roles/leaderless.ts";
 import type { Role } from "./roles/role.ts";
 import type { SessionReports } from "./roles/session-reports.ts";
 import type { Syncs } from "./roles/syncs.ts";
+import type { ClusterIdentity } from "./membership/cluster-identity.ts";
 import { RECLAIM } from "./sessions/failover-rules.ts";
 import type { Snapshots } from "./snapshots/snapshots.ts";
 import type { Formats } from "./startup/formats.ts";
@@ -33,6 +34,7 @@ export interface RoleChangeParts {
   readonly role: Role;
   readonly replication: Replication;
   readonly membership: Membership;
+  readonly identity: ClusterIdentity | undefined;
   readonly formats: Formats;
   readonly connections: Connections;
   readonly syncs: Syncs;
@@ -100,11 +102,13 @@ export class RoleChanges {
     this.parts.leaderless.onRole(state);
     if (state.canPropose && role.leading !== undefined) {
       role.leading.announcements.announce();
+      role.leading.leaseLength.logWhenDue();
       role.leading.resume();
     }
     this.parts.snapshots.onRole(state, changed && state.canServe);
     base.turn.end();
     if (!role.hasLeader) return;
+    base.isFilling = false;
     role.servesFromMs = Math.min(role.servesFromMs, base.turn.nowMs);
     this.markServing();
   }

@@ -228,6 +228,8 @@ export class StateCommits {
     // mutation: resume-after-take
     if (isOverfull) runtime.defer(() => this.replication.resume());
     this.replayMicros = 0;
+    // mutation: filling-is-stored
+    tree.setFilling(this.base.isFilling);
     this.setLimits(0);
     // When a member stops, its last commit need not leave time to anything else.
     if (!this.mayCommit) return this.commit(tree.takeCommit());

@@ -507,18 +507,18 @@ describe("a member that cannot be a peer", () => {
     expect(one.count(/^up/) + two.count(/^up/)).toBe(0);
   });
 
-  it("a member that meets an older ensemble notifies the members that it is connected to", async () => {
+  it("a member that meets its replacement notifies the members that it is connected to", async () => {
     const [one, two] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     const older = { fromSid: 7, clusterId: "00000000000000bb" };
-    const rival = { ...older, members: [1, 2, 7], missing: [1, 2], serving: true };
+    const rival = { ...older, members: [1, 2, 7], serving: true };
     const guard: EnsembleGuard = {
       introduction: { clusterId: ENSEMBLE },
       isNew: false,
       rejectionReason: () => undefined,
-      meet: ({ fromSid, clusterId, missing }) => {
+      meet: ({ fromSid, clusterId, members }) => {
         two.mesh.passOn({ fromSid, clusterId });
-        return `it misses ${missing}`;
+        return `it has ${members}`;
       },
       onStopping: () => {},
     };
@@ -526,7 +526,7 @@ describe("a member that cannot be a peer", () => {
     two.mesh.guardWith(guard);
     const wire = await Wire.to(two.mesh.port);
     wire.write(hello(7, 2, rival));
-    expect((await wire.reads("helloReject")).reason).toMatch(/it misses 1,2$/);
+    expect((await wire.reads("helloReject")).reason).toMatch(/it has 1,2,7$/);
     expect(await heard).toEqual([2, older]);
   });
 

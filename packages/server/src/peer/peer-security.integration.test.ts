@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import type { Contact } from "../identity/state.ts";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { type Credential, createAuthority, toPem } from "@rookery/credentials";
@@ -77,11 +78,11 @@ describe("TLS between members", () => {
     const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
     recovered.mesh.guardWith({ ...guard, introduction: { clusterId: successor, lineage } });
     const met = new Promise<PeerIdentity>((resolve) => {
-      const meet = (rival: PeerIdentity) => `${rival.isDialled === undefined || resolve(rival)}`;
+      const meet = (rival: Contact) => `${rival.dialledSid === undefined || resolve(rival)}`;
       old.mesh.guardWith({ ...guard, introduction: { clusterId: source }, meet });
     });
     for (const { mesh } of [recovered, old]) await mesh.start();
-    expect(await met).toMatchObject({ clusterId: successor, lineage, isDialled: sid === 2 });
+    expect(await met).toMatchObject({ clusterId: successor, lineage, fromSid: sid, dialledSid: 2 });
   });
 
   it("with TLS, a server does not introduce itself to an unrelated caller whose certificate fits no line", async () => {
@@ -89,12 +90,12 @@ describe("TLS between members", () => {
     const caller = station(1, [member(1, a), member(2, b)], await security("TLS"));
     const called = station(2, [{ ...member(1, a), host: "localhost" }, member(2, b)], await security("TLS"));
     const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
-    const meet = vi.fn((_: PeerIdentity) => "");
+    const meet = vi.fn((_: Contact) => "");
     called.mesh.guardWith({ ...guard, introduction: { clusterId: "f".repeat(16) } });
     caller.mesh.guardWith({ ...guard, introduction: { clusterId: "e".repeat(16) }, meet });
     for (const { mesh } of [called, caller]) await mesh.start();
     await tells(caller, /certificate.*localhost/);
-    expect(meet.mock.calls.filter(([rival]) => rival.isDialled !== undefined)).toEqual([]);
+    expect(meet.mock.calls.filter(([rival]) => rival.dialledSid !== undefined)).toEqual([]);
   });
 
   it("peer TLS refuses a member without it, and both sides log why", async () => {

@@ -5,9 +5,12 @@ import {
   CONSENSUS_KEY,
   DIGEST_SINCE_FORMAT,
   EPOCH_MEMBERS_KEY,
+  FILLING_KEY,
   FORMAT_WITHOUT_MEMBERS,
   FORMATS_KEY,
   formatIn,
+  LEASE_KEY,
+  MARKS_KEY,
   MEMBERS_KEY,
   META_KEY,
   rowOfFormat,
@@ -62,6 +65,9 @@ export class Meta {
   readonly members: Kept<Uint8Array | undefined>;
   readonly format: Kept<number>;
   readonly epochMembers: Kept<Uint8Array>;
+  readonly marks: Kept<Uint8Array>;
+  readonly leaseMs: Kept<number>;
+  readonly isFilling: Kept<boolean, never>;
   /** The last aversion of the root whose ACL was not set by an operator. */
   readonly unconfirmedRoot: Kept<number>;
 
@@ -76,13 +82,19 @@ export class Meta {
     const formats = copyOf(FORMATS_KEY);
     this.format = new Kept<number>(formats && formatIn(formats), rowOfFormat);
     this.epochMembers = new Kept<Uint8Array>(copyOf(EPOCH_MEMBERS_KEY), rowAt(EPOCH_MEMBERS_KEY));
+    this.marks = new Kept<Uint8Array>(copyOf(MARKS_KEY), rowAt(MARKS_KEY));
+    const lease = copyOf(LEASE_KEY);
+    this.leaseMs = new Kept<number>(lease && Number(Buffer.from(lease)), (ms) => rowAt(LEASE_KEY)(Buffer.from(`${ms}`)));
+    this.isFilling = new Kept<boolean, never>(copyOf(FILLING_KEY) !== undefined, (isSet) =>
+      rowAt(FILLING_KEY)(isSet ? Uint8Array.of(1) : undefined),
+    );
     this.unconfirmedRoot = new Kept<number>(unconfirmedRootIn(state), rowOfUnconfirmedRoot);
   }
 
   /** The rows for a commit: the header, and whatever has been set since the last one. */
   take(header: Header): StateChange[] {
     const format = this.members.value === undefined ? FORMAT_WITHOUT_MEMBERS : TREE_FORMAT;
-    const kept = [this.consensus, this.members, this.format, this.epochMembers, this.unconfirmedRoot];
+    const kept = [this.consensus, this.members, this.format, this.epochMembers, this.marks, this.leaseMs, this.isFilling, this.unconfirmedRoot];
     return [headerRow(format, header), ...kept.flatMap((each) => each.take())];
   }
 }

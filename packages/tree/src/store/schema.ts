@@ -33,6 +33,12 @@ export const MEMBERS_KEY: Uint8Array = Buffer.from("members");
 export const FORMATS_KEY: Uint8Array = Buffer.from("formats");
 /** The members as the start of an epoch records them. */
 export const EPOCH_MEMBERS_KEY: Uint8Array = Buffer.from("epochMembers");
+/** The marks of the epochs, in the encoding of the consensus. */
+export const MARKS_KEY: Uint8Array = Buffer.from("marks");
+/** The longest lease that a leader may give, in milliseconds, as decimal text. */
+export const LEASE_KEY: Uint8Array = Buffer.from("lease");
+/** Exists while the state is that of a new disk which has never caught up. */
+export const FILLING_KEY: Uint8Array = Buffer.from("filling");
 
 /** From which ensembles the state was restored, as JSON. The tree leaves it alone. */
 export const LINEAGE_KEY: Uint8Array = Buffer.from("lineage");

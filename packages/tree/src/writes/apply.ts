@@ -162,6 +162,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       return;
     case "format":
       if (change.fromMs === undefined) tree.setFormat(change.format);
+      if (change.leaseMs !== undefined) tree.setLeaseMs(change.leaseMs);
       return;
     case "failure":
       return;

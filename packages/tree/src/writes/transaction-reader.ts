@@ -206,14 +206,16 @@ function closeSession(): Change {
 function format(): Change {
   let number = 0;
   let fromMs = 0;
+  let leaseMs = 0;
   const outer = input.enter();
   for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
     if (tag === 0x08) number = input.uint32();
     else if (tag === 0x10) fromMs = input.uint64();
+    else if (tag === 0x18) leaseMs = input.uint32();
     else input.skip(tag);
   }
   input.leave(outer);
-  return { type: "format", format: number, fromMs: fromMs || undefined };
+  return { type: "format", format: number, fromMs: fromMs || undefined, ...(leaseMs > 0 && { leaseMs }) };
 }
 
 function known<T>(change: T | undefined): T {

@@ -26,6 +26,7 @@ const changes: readonly Change[] = [
   { type: "setAcl", path: "/", acl: bytes(""), aversion: 0, unconfirmed: true },
   { type: "failure", code: -101 },
   { type: "format", format: 3, fromMs: undefined },
+  { type: "format", format: 6, fromMs: undefined, leaseMs: 20_000 },
   { type: "format", format: 4, fromMs: 1_700_000_000_456 },
   { type: "createSession", timeoutMs: 30_000 },
   { type: "closeSession", paths: [] },

@@ -10,7 +10,8 @@ import {
   takeFull,
   takeIncremental,
 } from "@rookery/backup";
-import { firstEpoch, replay } from "@rookery/backup/internal";
+import { replay } from "@rookery/backup/internal";
+import { lineageIn } from "@rookery/server/internal";
 import { MemoryDisk, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { STATE_TABLES, Tree } from "@rookery/tree";
 
@@ -20,13 +21,8 @@ const NOW_MS = 1_780_000_000_000;
 /** @param afterMs - The time since the start of the run. */
 type How = RestoreOptions & { readonly afterMs?: number };
 
-/** The first epoch of a restore that begins so long after the start of the run, unless its data is ahead of that. */
-export function clockEpoch(afterMs: number): number {
-  return firstEpoch(0, NOW_MS + afterMs);
-}
-
 /** Backs up a disk that no server has open, and restores the backup to a new disk for server `sid`. */
-export async function restoredCopy(source: MemoryDisk, sid: number, nonce: number, how: How = {}): Promise<MemoryDisk> {
+export async function restoredCopy(source: MemoryDisk, sid: number, nonce: number, how: How): Promise<MemoryDisk> {
   const from = await openStopped(source);
   const disk = await restored([{ name: "backup", open: () => takeFull(from, NOW_MS, true, false) }], sid, nonce, how);
   await from.close();
@@ -71,6 +67,14 @@ export async function writesIn(disk: MemoryDisk, paths: readonly string[]): Prom
   const found = paths.filter((path) => tree.find(path) !== undefined);
   await engine.close();
   return found;
+}
+
+/** The ensemble from whose backup a disk was restored. */
+export async function sourceOf(disk: MemoryDisk): Promise<string> {
+  const engine = open(disk);
+  const source = lineageIn(engine.state)?.sources.at(-1) ?? "";
+  await engine.close();
+  return source;
 }
 
 function open(disk: MemoryDisk) {

@@ -31,7 +31,7 @@ export type Story<Result = void> = Generator<void, Result, void>;
 /** A server's settings. `lines` has the host of each server id. */
 export interface Settings
   extends Pick<EnsembleOptions, "sid" | "autocreate" | "clusterId">,
-    Partial<Pick<EnsembleOptions, "readOnly" | "localSessions" | "localSessionsUpgrading">> {
+    Partial<Pick<EnsembleOptions, "readOnly" | "electionTimeoutMs" | "localSessions" | "localSessionsUpgrading">> {
   readonly options?: Partial<ServerOptions>;
   readonly lines: ReadonlyMap<number, number>;
   /** Default: true. */
@@ -75,6 +75,7 @@ export class World implements Host {
     discarded: 0,
     actions: 0,
     restores: 0,
+    births: 0,
     remedies: 0,
     backups: 0,
   };
@@ -86,7 +87,7 @@ export class World implements Host {
   readonly invariants = new Map<string, () => string | false>();
   /** The newest refusal that each host has logged. */
   readonly refusals = new Map<number, string>();
-  /** The hosts whose ensemble has stopped for an older one. */
+  /** The hosts whose ensemble has stopped for its replacement. */
   readonly superseded = new Set<number>();
   /** Hosts whose address another host has got, while DNS still answers with it. */
   readonly reusedAddresses = new Map<number, number>();
@@ -106,6 +107,7 @@ export class World implements Host {
     seed: number,
     private readonly trace: ((line: string) => void) | undefined,
     plan: Partial<ProcessPlan> = {},
+    electionMsMax = ELECTION_MS,
   ) {
     const chance = stream(seed, "ensembles");
     this.chance = chance;
@@ -113,7 +115,7 @@ export class World implements Host {
     this.plan = { seed, disk, logEntriesKept: chance.one([0, 100_000]), limits: {}, bounds: {}, ...plan };
     const rates = { leastUs: 100, meanUs: chance.one([50, 3000]), breaking: 0 };
     this.links = new Network(this, seed, rates);
-    this.deadlines = new Deadlines(this, { electionMs: ELECTION_MS, tickMs: TICK_MS });
+    this.deadlines = new Deadlines(this, { electionMs: electionMsMax, tickMs: TICK_MS });
   }
 
   async run(story: Story): Promise<void> {

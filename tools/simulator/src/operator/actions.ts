@@ -9,7 +9,7 @@ import type { Story } from "../ensembles/world.ts";
 import { askOnce } from "../members/operator.ts";
 import { ConfigFile, serverLine, WILDCARD } from "./file.ts";
 import type { Machine } from "./machine.ts";
-import { type Machines, SITE_SIZE } from "./machines.ts";
+import { ELECTION_TIMEOUTS_MS, type Machines, SITE_SIZE } from "./machines.ts";
 import { rebuild, restoreOn, survivorsAmong } from "./recovery.ts";
 
 export type Action = (world: Machines) => Story | void;
@@ -33,12 +33,8 @@ export const ACTIONS: readonly (readonly [Action, number])[] = [
   [recover, 1],
   [failOver, 1],
   [powerUpRetired, 3],
-];
-
-/** Only seeds that end in 0, 1 or 2 draw these too, so that the seeds which guard fixes keep their actions. */
-export const MORE_ACTIONS: typeof ACTIONS = [
-  [restoreElsewhere, 3],
-  [recoverTwo, 2],
+  [restoreElsewhere, 1],
+  [recoverTwo, 1],
 ];
 
 /** How long an ensemble may take to elect, or to take a server in, in milliseconds. */
@@ -99,6 +95,7 @@ function anyEdit(world: Machines): (machine: Machine) => ConfigFile {
   const { id, address } = chance.one(world.production);
   const some = chance.some(world.ids, chance.between(1, SITE_SIZE));
   const nowhere = world.newAddress(0);
+  const timeout = chance.one(ELECTION_TIMEOUTS_MS);
   const weight = chance.one(["0", "3", undefined]);
   return chance.one<(machine: Machine) => ConfigFile>([
     ({ file }) => file.withServer(id, address, false),
@@ -109,6 +106,7 @@ function anyEdit(world: Machines): (machine: Machine) => ConfigFile {
     ({ file, id: self }) => world.withLines(file, [...new Set([...some, self])]),
     ({ file, id: self }) => (id === self ? file : file.withServer(id, nowhere)),
     ({ file, id: self }) => file.withServer(self, WILDCARD),
+    ({ file }) => file.with("electionTimeout", `${timeout}`),
     ({ file }) => (file.ids.includes(id) ? file.with(`weight.${id}`, weight) : file),
   ]);
 }
@@ -167,28 +165,14 @@ function wipe(world: Machines): void {
   }
 }
 
-/**
- * The file lasts until its server serves or restarts. With it, an empty server would bootstrap if no other voter of its
- * lines holds it back: "Empty servers bootstrap".
- */
+/** The file lasts until its server serves or restarts. It is also a permit to bootstrap. */
 function* createInitialize(world: Machines): Story {
   const machine = world.chance.one(world.production);
-  const { file, id, host } = machine;
-  const voters = file.ids.filter((one) => one !== id && !file.isObserver(one) && file.get(`weight.${one}`) !== "0");
-  if (voters.every((other) => agreesToBootstrap(world, world.withId(other)))) return;
-  const process = world.process(host);
+  const process = world.process(machine.host);
   process.vouched = true;
   world.restart(machine);
   yield* world.wait(world.chance.between(100, 3000));
   process.vouched = false;
-}
-
-/** Whether an empty server runs with a file `initialize`, or has taken the first step of a bootstrap with one. */
-function agreesToBootstrap(world: Machines, { host }: Machine): boolean {
-  const { meta } = world.process(host).copyDisk();
-  if (meta?.belongs === true) return false;
-  const hasBegun = meta?.founders.some(({ nonce }) => nonce === meta.nonce) === true;
-  return hasBegun || world.member(host)?.base.options.ensemble?.vouched === true;
 }
 
 /**
@@ -231,8 +215,8 @@ function backUp(world: Machines): void {
 }
 
 /**
- * All disks are copied to the second site, or one is, for `recover --clone`. Files that lead back are the exception "A
- * disk is copied".
+ * All disks are copied to the second site, or one is, for `recover --clone`. Files that lead back would put a majority of
+ * the disks back, which `forks.integration.test.ts` tries.
  */
 function* clone(world: Machines): Story {
   const { chance, production } = world;
@@ -254,7 +238,7 @@ function* clone(world: Machines): Story {
 }
 
 /**
- * A backup is restored at the second site, without `--clone`, while production goes on. Empty servers there get the
+ * A backup is restored at the second site with `--clone`, while production goes on. Empty servers there get the
  * restored data.
  */
 function* restoreElsewhere(world: Machines): Story {
@@ -266,7 +250,7 @@ function* restoreElsewhere(world: Machines): Story {
   const file = voters.reduce((next, { id, address }) => next.withServer(id, address), new ConfigFile(""));
   for (const copy of copies) Object.assign(copy, { use: "staging", file });
   const first = chance.one(voters);
-  const kept = yield* restoreOn(world, first, world.process(survivor.host).copyDisk());
+  const kept = yield* restoreOn(world, first, world.process(survivor.host).copyDisk(), { isClone: true });
   const others = voters.filter((copy) => copy !== first);
   for (const { host } of others) world.process(host).vouched = chance.happens(0.5);
   for (const copy of [first, ...others]) world.restart(copy);

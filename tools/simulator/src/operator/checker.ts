@@ -1,5 +1,6 @@
 /** What must hold whatever the operator does (DESIGN.md of the consensus, I20, I21 and I25 to I27). */
 
+import { Membership } from "@rookery/consensus/internal";
 import { createRequest, OpCode } from "@rookery/protocol/client";
 import { type ConsensusError, type Member, SupersededError } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
@@ -8,7 +9,9 @@ import type { World } from "../ensembles/world.ts";
 import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
 import { Violation } from "../violation.ts";
+import type { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
+import type { Machines } from "./machines.ts";
 
 interface History {
   /** The chain of each applied entry, by index. */
@@ -21,11 +24,6 @@ export function clusterIdOf({ identity, base }: Member): string | undefined {
   return identity === undefined ? idOfDisk(base.engine.meta) : identity.own;
 }
 
-function isSoleFounder({ replication }: Member): boolean {
-  const { founders, nonce } = replication.core.promises;
-  return founders.length === 1 && founders[0]?.nonce === nonce;
-}
-
 export class Checker {
   /** The cluster id of production. */
   clusterId: string | undefined;
@@ -35,36 +33,22 @@ export class Checker {
   mayBootstrap = false;
   /** By cluster id. Copied disks with the same id have a history of their own. */
   private readonly histories = new Map<string, History>();
-  /** The cluster ids that a command has made. */
+  /** The cluster ids that a command or an excused bootstrap has made. */
   private readonly made = new Set<string>();
-  /** Those of them that it has made at the second site. */
+  /** Those that a command has made at the second site. */
   private readonly staged = new Set<string | undefined>();
-  /** The cluster ids that a recovery has replaced. */
-  private readonly replaced = new Set<string>();
-  /** The cluster ids that a server has bootstrapped alone, in a start with a wrong id or without its lines. */
-  private readonly falseStarts = new Set<string | undefined>();
-  /** The first epoch of each restore, by cluster id. */
-  readonly firstEpochs = new Map<string, number>();
+  /** The cluster ids whose replacement a command has recorded. No other ensemble may stop. */
+  readonly replaced = new Set<string>();
+  /** The voters of the newest reconfig, and the files of the servers that its leader was connected to. */
+  private judged: { readonly version: string; readonly voters: Membership; readonly files: ReadonlyMap<number, ConfigFile> } | undefined;
   private readonly checkedEpochs = new WeakMap<Member, number>();
   private paths = 0;
 
-  constructor(private readonly world: World & { readonly all: readonly Machine[] }) {}
+  constructor(private readonly world: World & Pick<Machines, "all" | "production" | "leader">) {}
 
   /** The acknowledged writes of production, except those whose loss a command has announced. */
   get expected(): string[] {
     return [...this.historyOf(this.clusterId, false).writes.keys()];
-  }
-
-  /** Whether production has acknowledged a write since the command that made it. */
-  get hasOwnWrites(): boolean {
-    return [...this.historyOf(this.clusterId, false).writes.values()].some((epoch) => epoch > 0);
-  }
-
-  /** The writes that any ensemble at production's site has acknowledged, the newest first. */
-  get acknowledged(): string[] {
-    const histories = [...this.histories].filter(([key]) => key.endsWith(" false"));
-    const paths = new Set(histories.flatMap(([, { writes }]) => [...writes.keys()]));
-    return [...paths].sort((a, b) => Number(b.slice("/w".length)) - Number(a.slice("/w".length)));
   }
 
   isOfStaging(clusterId: string | undefined): boolean {
@@ -79,24 +63,8 @@ export class Checker {
       this.staged.add(clusterId);
       return;
     }
-    if (this.clusterId !== undefined) this.replaced.add(this.clusterId);
     this.clusterId = clusterId;
-    this.replaced.delete(clusterId);
-  }
-
-  /**
-   * The operator gives up a recovery, and keeps the ensemble that it would have replaced. No acknowledged write may go
-   * with it.
-   */
-  onRejoined(clusterId: string): void {
-    const own = [...this.historyOf(this.clusterId, false).writes].find(([, epoch]) => epoch > 0);
-    this.world.check("I26", own !== undefined && `a remedy gives up the ensemble that has acknowledged ${own[0]}`);
-    this.onMade(clusterId, [], true);
-  }
-
-  /** An ensemble was bootstrapped by mistake, and may stop for production. */
-  onUnwanted(clusterId: string): void {
-    this.replaced.add(clusterId);
+    this.judged = undefined;
   }
 
   /** A server takes its disk for empty. No acknowledged write may go with it. */
@@ -144,10 +112,7 @@ export class Checker {
 
   onStopped(machine: Machine, error: SupersededError | ConsensusError): void {
     const isSuperseded = error instanceof SupersededError;
-    if (isSuperseded) {
-      this.world.counts.superseded++;
-      this.yieldToHigherEpoch(error.clusterId);
-    }
+    if (isSuperseded) this.world.counts.superseded++;
     if (isSuperseded ? this.replaced.has(error.clusterId) : machine === this.rolledBack) return;
     this.world.fail(new Violation(isSuperseded ? "I21" : "fatal", `host ${machine.host} stops: ${error.message}`));
   }
@@ -155,20 +120,17 @@ export class Checker {
   /** Call this at every step. */
   check(): void {
     const { world } = this;
-    for (const { host, isMistaken } of world.all) {
-      const member = isMistaken ? world.member(host) : undefined;
-      if (member !== undefined && isSoleFounder(member)) this.falseStarts.add(clusterIdOf(member));
-    }
+    this.noteReconfig();
     for (const machine of world.all) {
       const { host, use } = machine;
       const member = world.member(host);
       if (member === undefined) continue;
       const id = clusterIdOf(member);
-      if (id !== undefined && this.mayBootstrap && use === "production") this.made.add(id);
-      // An empty server cannot tell a false start at an address of its lines from a standalone server that grows.
-      const hasJoined = this.falseStarts.has(id) && !isSoleFounder(member);
-      const isSecond = id !== undefined && !this.made.has(id) && !machine.isMistaken && !hasJoined;
-      world.check("I20", isSecond && `host ${host} has bootstrapped a second ensemble`);
+      if (id !== undefined && !this.made.has(id)) {
+        world.check("I20", !this.isBirthExcused(member) && `host ${host} has bootstrapped a second ensemble`);
+        this.made.add(id);
+        world.counts.births++;
+      }
       const isStaging = (other: number) => world.all[other - 1]?.use === "staging";
       const across =
         use === "staging"
@@ -179,14 +141,31 @@ export class Checker {
     }
   }
 
+  private noteReconfig(): void {
+    const { leader, production } = this.world;
+    const [before, next] = leader?.replication.core.configurations ?? [];
+    const version = `${this.clusterId} ${next?.version.epoch} ${next?.version.counter}`;
+    const isChange = next !== undefined && before?.version.counter !== next.version.counter;
+    if (leader === undefined || !isChange || version === this.judged?.version) return;
+    const isHeard = ({ sid }: Machine) => sid === leader.base.sid || leader.replication.core.learners.get(sid)?.active;
+    const files = production.filter(isHeard).map(({ sid, loaded }) => [sid, loaded] as const);
+    this.judged = { version, voters: new Membership([next]), files: new Map(files) };
+  }
+
   /**
-   * Recoveries are ordered by their epochs. Within seconds of a restore these can be ahead of the clock, so the last of
-   * two recoveries may be the one that stops. It must not have acknowledged a write.
+   * Empty servers may bootstrap for three causes: the operator has given a permit, they were a quorum and have lost
+   * their disks, or the operator has given them lines that are no quorum. A reconfig must never make such lines.
    */
-  private yieldToHigherEpoch(stopped: string): void {
-    const epochOf = (id: string) => this.firstEpochs.get(id) ?? 0;
-    const ahead = [...this.replaced].find((id) => epochOf(id) > epochOf(stopped));
-    if (stopped === this.clusterId && ahead !== undefined) this.onRejoined(ahead);
+  private isBirthExcused({ replication }: Member): boolean {
+    const sids = replication.core.promises.founders.map(({ sid }) => sid);
+    const founders = this.world.all.filter(({ sid, host }) => sids.includes(sid) && this.world.member(host));
+    const isPermitted = ({ host, isMistaken }: Machine) =>
+      this.mayBootstrap || isMistaken || this.world.member(host)?.base.options.ensemble?.vouched === true;
+    if (founders.some(isPermitted)) return true;
+    if (founders.every(({ loaded }) => loaded.get("autoJoin") === "true")) return false;
+    const { voters, files } = this.judged ?? {};
+    const isOutgrown = voters?.isQuorum((sid) => sids.includes(sid)) === false && sids.some((sid) => voters.isVoter(sid));
+    return !isOutgrown || founders.some(({ sid, loaded }) => files?.get(sid) !== loaded);
   }
 
   private checkLeader({ host, use }: Machine, member: Member): void {

@@ -12,7 +12,7 @@ export function* falseStarts(world: Machines, machines: readonly Machine[]): Sto
   const mistaken = world.chance.some(machines, world.chance.between(1, machines.length));
   yield* startWrongly(world, mistaken);
   for (const { host } of mistaken) world.process(host).crash("is stopped");
-  // With db.autocreate=false, a standalone server's data stays under its own id unless it has a file initialize.
+  // Where a bootstrap needs a permit, a standalone server's data stays under its own id unless it has a file initialize.
   for (const { host, sid } of mistaken) {
     if (sid === 1) world.process(host).vouched = true;
   }

@@ -68,27 +68,15 @@ function* goOnStandalone(world: Machines): Story {
   world.restart(survivor);
 }
 
-/**
- * Waits until none of these servers of a replaced ensemble goes on (I21). One that a remedy has pinned with `clusterId`
- * must stop only after the operator has removed the setting, as the runbooks ask.
- */
+/** Waits until none of these servers of a replaced ensemble goes on (I21), whatever its settings say. */
 export function* untilStopped(
   world: Machines,
   what: string,
   machines: readonly Machine[],
   goesOn: (machine: Machine) => boolean,
 ): Story {
-  const mustStop = (machine: Machine) => machine.clusterId === undefined && goesOn(machine);
   yield* world.wait(500);
-  yield* world.until("I21", what, SETTLE_MS, () => !machines.some(mustStop));
-  const pinned = machines.filter((machine) => machine.clusterId !== undefined && goesOn(machine));
-  for (const machine of pinned) {
-    machine.clusterId = undefined;
-    world.restart(machine);
-  }
-  if (pinned.length > 0) {
-    yield* untilStopped(world, `${what} without clusterId`, machines, goesOn);
-  }
+  yield* world.until("I21", what, SETTLE_MS, () => !machines.some(goesOn));
 }
 
 /** Whether a running server misses a member, and calls `other` at that member's address. */
@@ -100,8 +88,8 @@ export function callsInVain(world: Machines, { host, sid }: Machine, other: Mach
 }
 
 /**
- * A backup is restored and served on a member's machine, with its id and its peer port, while voters restart. On a
- * voter's machine that takes `--clone`. The checker allows no server of production to stop.
+ * A backup is restored and served on a member's machine, with its id and its peer port, while voters restart.
+ * The checker allows no server of production to stop.
  */
 function* drill(world: Machines): Story {
   const { chance } = world;
@@ -110,8 +98,7 @@ function* drill(world: Machines): Story {
   yield* world.wait(BESIDE_MS);
   const [source] = survivorsAmong(world, [anyRunning(world)]);
   if (source === undefined) return;
-  const observers = world.production.filter((machine) => isObserver(world, machine));
-  const lender = observers.length > 0 ? chance.one(observers) : anyRunning(world);
+  const lender = anyRunning(world);
   const { address } = lender;
   const wasUp = world.isUp(lender);
   const backup = world.process(source.host).copyDisk();
@@ -119,7 +106,7 @@ function* drill(world: Machines): Story {
   world.process(lender.host).crash("is stopped");
   [lender.address, copy.address] = [copy.address, address];
   Object.assign(copy, { use: "staging", file: new ConfigFile("").withServer(copy.id, address) });
-  yield* restoreOn(world, copy, backup, { isClone: observers.length === 0 });
+  yield* restoreOn(world, copy, backup, { isClone: true });
   world.restart(copy);
   yield* world.wait(BESIDE_MS);
   for (const machine of world.production) {
@@ -131,18 +118,7 @@ function* drill(world: Machines): Story {
   if (wasUp) world.restart(lender);
 }
 
-/** Whether the server is a member, and no file, log or running server of production gives it a vote. */
-function isObserver(world: Machines, { id, sid }: Machine): boolean {
-  const members = world.leader?.membership.ensemble?.members ?? [];
-  const hasNoVote = ({ host, file }: Machine) =>
-    (file.isObserver(id) || !file.ids.includes(id)) &&
-    (world.member(host)?.replication.core.configurations ?? []).every((one) =>
-      one.members.every((member) => member.sid !== sid || member.role === "observer"),
-    );
-  return isCalm(world) && members.some((member) => member.sid === sid) && world.production.every(hasNoVote);
-}
-
-/** A plain restore runs under production's names in another namespace, and one stale answer leads production there. */
+/** A clone runs under production's names in another namespace, and one stale answer leads production there. */
 function* copyInNamespace(world: Machines): Story {
   const { chance } = world;
   const [source] = survivorsAmong(world, [anyRunning(world)]);
@@ -154,18 +130,16 @@ function* copyInNamespace(world: Machines): Story {
     Object.assign(copy, { use: "staging", file });
     for (const { address, host } of copies) copy.names.set(address, host);
   }
-  yield* restoreOn(world, chance.one(copies), world.process(source.host).copyDisk());
+  yield* restoreOn(world, chance.one(copies), world.process(source.host).copyDisk(), { isClone: true });
   for (const copy of copies) world.restart(copy);
   yield* world.until("L2", "the copy serves", SETTLE_MS, () => copies.every(({ host }) => world.serves(host)));
   const misled = anyRunning(world);
   const { address, host } = chance.one(copies);
-  // A copy that misses this server's twin looks like a failover: "A backup is restored without `--clone`".
-  if (isCalm(world) && copies.every((copy) => world.member(copy.host)?.replication.core.missing.length === 0)) {
-    misled.names.set(address, host);
-    world.restart(misled);
-    yield* world.wait(BESIDE_MS);
-    misled.names.clear();
-  }
+  if (chance.happens(0.5)) world.process(chance.one(copies).host).crash("is stopped");
+  misled.names.set(address, host);
+  world.restart(misled);
+  yield* world.wait(BESIDE_MS);
+  misled.names.clear();
   release(world, copies);
 }
 
@@ -255,10 +229,9 @@ function* restoreEverywhere(world: Machines): Story {
   for (const { host } of survivors) world.process(host).crash("is stopped");
   const disks = survivors.map(({ host }) => world.process(host).copyDisk());
   const isRecovery = chance.happens(0.5);
-  const replaces = chance.happens(0.7);
   world.hasLostDisks = true;
   for (const [at, machine] of survivors.entries())
-    yield* restoreOn(world, machine, disks[isRecovery ? at : 0] as MemoryDisk, { replaces: isRecovery || replaces });
+    yield* restoreOn(world, machine, disks[isRecovery ? at : 0] as MemoryDisk, { replaces: true });
   for (const machine of survivors) world.restart(machine);
   if (chance.happens(0.5)) yield* followRemedies(world);
 }
@@ -287,7 +260,6 @@ function* startWithoutVolumes(world: Machines): Story {
     return running.every(({ host }) => world.votes(host));
   });
   checker.mayBootstrap = false;
-  checker.onUnwanted(world.clusterId((running[0] as Machine).host) as string);
   yield* world.wait(1500);
   for (const { host } of running) world.process(host).crash("is stopped");
   for (const machine of chance.some(running, chance.between(1, running.length - 1)))

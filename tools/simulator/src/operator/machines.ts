@@ -26,24 +26,24 @@ import { ConfigFile, WILDCARD } from "./file.ts";
 import type { Machine } from "./machine.ts";
 
 export const SITE_SIZE = 5;
+/** The values that the operator gives to `electionTimeout`. The first one stands for the default. */
+export const ELECTION_TIMEOUTS_MS = [1000, 600, 1500] as const;
 /** The file of a server that is started before its lines are deployed. It opens no peer port. */
 export const NO_LINES = new ConfigFile("");
 
 /** Where a server keeps its data, as the remedies name it. */
 type Directory = "data directory" | "dataLogDir";
 
-/** How the operator has set the machines up, and how they follow remedies. */
+/** How the operator has set the machines up. */
 export interface Habits {
   readonly firstId: number;
   /** Each server has a `dataLogDir`. */
   readonly hasLogDirectory: boolean;
-  /** The operator follows the first remedy of every server at the same time, and does not choose. */
-  readonly isObedient: boolean;
   /** The operator also starts empty servers with a wrong id, or without their lines. */
   readonly isBeginner?: boolean;
 }
 
-export const PLAIN: Habits = { firstId: 1, hasLogDirectory: false, isObedient: false };
+export const PLAIN: Habits = { firstId: 1, hasLogDirectory: false };
 
 export class Machines extends World {
   /** The server ids of a site, in ascending order. */
@@ -62,7 +62,7 @@ export class Machines extends World {
     trace: ((line: string) => void) | undefined,
     readonly habits = PLAIN,
   ) {
-    super(seed, trace);
+    super(seed, trace, {}, Math.max(...ELECTION_TIMEOUTS_MS));
     this.ids = Array.from({ length: SITE_SIZE }, (_, at) => habits.firstId + at);
     const file = new ConfigFile("");
     this.all = [...this.ids, ...this.ids].map((id, at) => ({
@@ -218,6 +218,7 @@ export class Machines extends World {
         ...(options.ensemble as EnsembleOptions),
         members,
         clusterId,
+        electionTimeoutMs: Number(file.get("electionTimeout") ?? ELECTION_TIMEOUTS_MS[0]),
         autocreate: file.get("db.autocreate") !== "false",
       },
     };

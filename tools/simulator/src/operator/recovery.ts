@@ -4,7 +4,7 @@ import type { RestoreOptions } from "@rookery/backup";
 import type { Remedy } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
 import { foundersId } from "@rookery/storage/internal";
-import { restoredCopy, writesIn } from "../ensembles/backups.ts";
+import { restoredCopy, sourceOf, writesIn } from "../ensembles/backups.ts";
 import type { Story } from "../ensembles/world.ts";
 import type { Machine } from "./machine.ts";
 import type { Machines } from "./machines.ts";
@@ -14,13 +14,7 @@ export function survivorsAmong(world: Machines, machines: readonly Machine[]): M
   return withData(world, machines, (clusterId) => clusterId === world.checker.clusterId);
 }
 
-/** The survivors. Without any, the machines of production that still have data of an earlier ensemble. */
-export function recoverable(world: Machines): Machine[] {
-  const survivors = survivorsAmong(world, world.production);
-  return survivors.length > 0 ? survivors : withData(world, world.production, () => true);
-}
-
-export function withData(
+function withData(
   world: Machines,
   machines: readonly Machine[],
   isWanted: (clusterId?: string) => boolean,
@@ -48,7 +42,7 @@ export function* restoreOn(
   world: Machines,
   machine: Machine,
   source: Source,
-  intent: RestoreOptions = {},
+  intent: RestoreOptions,
 ): Story<readonly string[]> {
   const { sid, host, use } = machine;
   world.process(host).crash("is stopped");
@@ -68,14 +62,13 @@ export function* restoreOn(
   world.replaceDisk(machine, disk);
   const clusterId = foundersId([{ sid, nonce }]);
   world.checker.onMade(clusterId, kept, use !== "staging");
-  world.checker.firstEpochs.set(clusterId, (disk.meta?.acceptedEpoch ?? 0) + 1);
+  if (intent.replaces === true) world.checker.replaced.add(yield* world.command(sourceOf(disk)));
   world.counts.restores++;
   return kept;
 }
 
 /**
- * The runbook for a lost quorum, or the `remedy` that has asked for it. Without a survivor, it restores a backup, with
- * or without `--replace`.
+ * The runbook for a lost quorum, or the `remedy` that has asked for it. Without a survivor, it restores a backup.
  */
 export function* rebuild(
   world: Machines,
@@ -89,7 +82,7 @@ export function* rebuild(
   for (const { host } of members) world.process(host).crash("is stopped");
   const first = survivor ?? world.first;
   const source = survivor === undefined ? backup : world.process(survivor.host).copyDisk();
-  yield* restoreOn(world, first, source, { replaces: survivor !== undefined || world.plan.seed % 2 === 1 });
+  yield* restoreOn(world, first, source, { replaces: true });
   world.restart(first);
   for (const machine of members.filter((other) => other !== first)) {
     if (remedy === undefined) world.replaceDisk(machine);

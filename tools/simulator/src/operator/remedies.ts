@@ -2,14 +2,13 @@
  * After the faults, the operator does only what the servers ask for. That must lead to an ensemble that serves the data
  * (L10).
  */
-import type { Loss, Member, Remedy } from "@rookery/server/internal";
-import { restoredCopy, writesIn } from "../ensembles/backups.ts";
+import type { Member, Remedy } from "@rookery/server/internal";
 import type { Story } from "../ensembles/world.ts";
 import { withAddress } from "./actions.ts";
 import type { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
 import type { Machines } from "./machines.ts";
-import { rebuild, recoverable, survivorsAmong, withData } from "./recovery.ts";
+import { rebuild, survivorsAmong } from "./recovery.ts";
 
 /**
  * How long the operator gives the servers before asking them again, in milliseconds. It is longer than an election
@@ -34,8 +33,9 @@ export function* followRemedies(world: Machines): Story {
     }
     // The last remedy has had its time. The operator's own pause before a recovery is no failure of the remedies.
     if (round >= ROUNDS_MAX && idleRounds !== 1) break;
-    if (world.habits.isObedient && (yield* obeyAll(world, earlierAdvice))) {
-      idleRounds = 0;
+    // No server can say how to get back data that no disk has. disaster-recovery.md does.
+    if (world.leader === undefined && survivorsAmong(world, world.production).length === 0) {
+      yield* restoreAll(world);
       continue;
     }
     const advice = [...world.production, ...world.inUse("retired")].flatMap((machine) =>
@@ -46,21 +46,14 @@ export function* followRemedies(world: Machines): Story {
       .join("; ");
     world.say(0, () => text);
     const isAlignment = ({ remedy }: (typeof advice)[number]) => remedy.action === "alignLines";
-    // An earlier remedy of this round may have made another ensemble production, which the operator then keeps.
-    const chosenFor = world.checker.clusterId;
-    const isOutdated = (remedy: Remedy) =>
-      world.checker.clusterId !== chosenFor && "loss" in remedy && remedy.loss?.clusterId === world.checker.clusterId;
     const performed = (all: typeof advice) =>
-      all.filter(({ machine, remedy }) => !isOutdated(remedy) && perform(world, machine, remedy)).length;
+      all.filter(({ machine, remedy }) => perform(world, machine, remedy)).length;
     // Servers that know different members can ask for each other's opposite. Once the advice repeats, a server whose
     // best remedy is a recovery or an alignment gets its turn. For a recovery, it must have the newest data.
     const best = earlierAdvice.has(text) ? advice.filter(({ machine }, at) => machine !== advice[at - 1]?.machine) : [];
     earlierAdvice.add(text);
-    const [newest] = recoverable(world);
-    // If production has lost all its disks, the servers' other advice cannot bring its data back.
-    const isAllLost = survivorsAmong(world, world.production).length === 0 && round >= 2;
-    const offers = isAllLost ? advice.filter(({ remedy }) => remedy.action === "recover") : best;
-    const decisive = (offers.find(({ machine }) => machine === newest) ?? (isAllLost ? offers[0] : undefined))?.remedy;
+    const [newest] = survivorsAmong(world, world.production);
+    const decisive = best.find(({ machine }) => machine === newest)?.remedy;
     if (decisive?.action === "recover" && world.leader === undefined) {
       yield* recover(world, [decisive]);
       idleRounds = 0;
@@ -118,26 +111,11 @@ function adviceOf(world: Machines, machine: Machine): readonly Remedy[] {
   return (role.serving ? (voteless.diagnosis ?? identity?.whyMissing) : leaderless.diagnosis)?.remedies ?? [];
 }
 
-/**
- * Where a server offers a choice between two ensembles, the operator keeps production. The exception is a restore that
- * has acknowledged nothing, and whose first advice is to keep an ensemble that serves on machines of production.
- */
-function chosen(world: Machines, machine: Machine, remedies: readonly Remedy[]): readonly Remedy[] {
+/** Where a server offers a choice between two ensembles, the operator keeps production. */
+function chosen({ checker }: Machines, machine: Machine, remedies: readonly Remedy[]): readonly Remedy[] {
   // The lines of production do not lead to a machine that was given up, and nobody wants it to serve again.
   if (machine.use === "retired") return remedies.filter(({ action }) => action === "stopTwin");
-  const { clusterId, hasOwnWrites } = world.checker;
-  const [first] = remedies;
-  const isGivenUp = (id: string) => world.inUse("retired").some(({ host }) => world.clusterId(host) === id);
-  if (first?.action === "rejoin" && !hasOwnWrites && isServing(world, first.clusterId) && !isGivenUp(first.clusterId))
-    return [first];
-  const keepsProduction = remedies.filter((remedy) => !("loss" in remedy) || remedy.loss?.clusterId !== clusterId);
-  const choice = keepsProduction.find((remedy) => "loss" in remedy);
-  return keepsProduction.filter((remedy) => !("loss" in remedy) || remedy === choice);
-}
-
-/** Whether this ensemble serves on a machine of production. */
-function isServing(world: Machines, clusterId: string | undefined): boolean {
-  return world.production.some(({ host }) => world.serves(host) && world.clusterId(host) === clusterId);
+  return remedies.filter((remedy) => remedy.action !== "discard" || remedy.kept === checker.clusterId);
 }
 
 /** `rookery recover` on one of two voters. It announces no loss, so there must be none. Returns whether it was run. */
@@ -179,17 +157,9 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
       return false;
     case "alignLines":
       return alignLines(world);
-    case "empty": {
-      const named = remedy.servers.map((id) => world.withId(id));
-      // The remedy names servers by their id and their ensemble, so it may mean a retired machine that still calls.
-      const isNamed = ({ id, host }: Machine) =>
-        remedy.servers.includes(id) && world.clusterId(host) === remedy.loss.clusterId;
-      return discard(world, named, remedy) || switchOff(world, isNamed);
-    }
     case "discard":
-      return discard(world, allServers(world), remedy);
+      return discard(world, remedy);
     case "rejoin":
-    case "join":
       return rejoin(world, machine, remedy);
     case "unsetClusterId":
       if (machine.clusterId === world.checker.clusterId) return false;
@@ -215,8 +185,7 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     // There has been an ensemble, so the condition for a bootstrap does not hold.
     case "bootstrap":
     case "startOver":
-    case "askOthers":
-    case "keep":
+    case "undoReplacement":
     case "salvage":
     case "shrink":
     case "recover":
@@ -250,116 +219,31 @@ function vouchFor(world: Machines, { host, file }: Machine, ids: readonly number
   return others.length > 0;
 }
 
-/** "All servers" of an ensemble include the retired ones that serve it, or they would call the emptied ones back. */
-function allServers(world: Machines): Machine[] {
-  return [...world.production, ...world.inUse("retired").filter(({ host }) => world.serves(host))];
-}
-
-/** Empties those of these machines that belong to the ensemble which the remedy names. */
-function discard(world: Machines, machines: readonly Machine[], remedy: Remedy & { readonly loss: Loss }): boolean {
-  const { clusterId } = remedy.loss;
-  const servers = machines.filter(({ host }) => world.clusterId(host) === clusterId);
+/** Empties the machines of production that belong to the other ensemble, and switches its retired ones off. */
+function discard(world: Machines, remedy: Extract<Remedy, { action: "discard" }>): boolean {
+  const isNamed = ({ host }: Machine) => world.clusterId(host) === remedy.loss.clusterId;
+  const servers = world.production.filter(isNamed);
+  const hadRetired = switchOff(world, isNamed);
   for (const { host } of servers) world.process(host).crash("is stopped");
   for (const server of servers) empty(world, server, remedy);
-  return servers.length > 0;
+  return hadRetired || servers.length > 0;
 }
 
-function rejoin(world: Machines, machine: Machine, remedy: Extract<Remedy, { action: "rejoin" | "join" }>): boolean {
-  const { clusterId, loss } = remedy;
-  const machines = leavers(world, machine, remedy);
-  const { epoch = 0, counter = 0 } = loss?.writes ?? {};
-  for (const { host } of machines) {
-    const disk = world.process(host).copyDisk();
-    const last = disk.entries.at(-1) ?? disk.base;
-    const isNamed = (epoch - last.epoch || counter - last.counter) >= 0;
-    world.check("I26", !isNamed && `host ${machine.host} advises to discard writes that it does not name`);
-  }
-  if (survivorsAmong(world, machines).length > 0) {
-    if (clusterId === world.checker.clusterId) return false;
-    world.checker.onRejoined(clusterId);
-  }
-  for (const { host } of machines) world.process(host).crash("is stopped");
-  for (const one of machines) empty(world, one, remedy);
+function rejoin(world: Machines, machine: Machine, remedy: Extract<Remedy, { action: "rejoin" }>): boolean {
+  const { epoch = 0, counter = 0 } = remedy.loss?.writes ?? {};
+  const disk = world.process(machine.host).copyDisk();
+  const last = disk.entries.at(-1) ?? disk.base;
+  const isNamed = (epoch - last.epoch || counter - last.counter) >= 0;
+  world.check("I26", !isNamed && `host ${machine.host} advises to discard writes that it does not name`);
+  world.check("I26", survivorsAmong(world, [machine]).length > 0 && `host ${machine.host} advises to discard production`);
+  world.process(machine.host).crash("is stopped");
+  empty(world, machine, remedy);
   return true;
-}
-
-/** The machines that a server's remedy tells to leave their ensemble. */
-function leavers(world: Machines, machine: Machine, remedy: Remedy): Machine[] {
-  if (remedy.action !== "rejoin" || remedy.along === undefined) return [machine];
-  const isNamed = ({ id, host }: Machine) => id === remedy.along && world.clusterId(host) === remedy.loss?.clusterId;
-  return [machine, ...world.all.filter(isNamed)];
 }
 
 function empty(world: Machines, machine: Machine, remedy: Remedy): void {
   world.emptyAsAdvised(machine, remedy);
   start(world, machine);
-}
-
-/** A remedy that discards the data of these machines, in favour of the ensemble `kept`. */
-interface Erasure {
-  readonly remedy: Remedy & { readonly loss: Loss | undefined };
-  readonly machines: readonly Machine[];
-  readonly kept: string | undefined;
-}
-
-/**
- * Asks all servers, and then follows each first remedy that discards data, all at the same time. The newest
- * acknowledged write must survive, unless a remedy has named its loss in favour of an ensemble that does survive (I26).
- * Returns whether it has followed any.
- */
-function* obeyAll(world: Machines, earlierAdvice: Set<string>): Story<boolean> {
-  const { production, checker } = world;
-  const erasures = production.flatMap((machine) => erasureOf(world, machine) ?? []);
-  if (erasures.length === 0) return false;
-  const text = `obeys ${erasures.map(({ remedy }) => JSON.stringify(remedy)).join("; ")}`;
-  // A server without data joins the ensemble that calls first, so it may be emptied again and again. The other remedies
-  // then need a turn too. Advice that keeps a serving ensemble names `clusterId`, and must work by itself.
-  const isContested = ({ remedy: { loss }, kept }: Erasure) =>
-    loss?.writes === undefined && (loss?.clusterId === checker.clusterId || !isServing(world, kept));
-  if (earlierAdvice.has(text) && erasures.every(isContested)) return false;
-  earlierAdvice.add(text);
-  world.say(0, () => text);
-  const erased = new Map(erasures.flatMap(({ machines, remedy }) => machines.map((one) => [one, remedy] as const)));
-  const disks = withData(world, production, () => true).map((machine) => ({
-    machine,
-    disk: world.process(machine.host).copyDisk(),
-  }));
-  const { acknowledged } = checker;
-  const hadProduction = survivorsAmong(world, production).length > 0;
-  for (const { host } of erased.keys()) world.process(host).crash("is stopped");
-  for (const [machine, remedy] of erased) empty(world, machine, remedy);
-  world.counts.remedies += erasures.length;
-  const reading = disks.map(async ({ machine, disk }) => ({
-    clusterId: disk.meta?.clusterId,
-    isErased: erased.has(machine),
-    paths: await writesIn(await restoredCopy(disk, machine.sid, 1), acknowledged),
-  }));
-  const before = yield* world.command(Promise.all(reading));
-  const after = before.filter(({ isErased }) => !isErased);
-  // An ensemble may have lost its last disk to a fault, or may have none at this site.
-  const isLost = (id: string | undefined) =>
-    before.some(({ clusterId }) => clusterId === id) && !after.some(({ clusterId }) => clusterId === id);
-  const newest = acknowledged.find((path) => before.some(({ paths }) => paths.includes(path)));
-  const holders = before.filter(({ paths }) => paths.includes(newest as string));
-  const isAnnounced = erasures.some(
-    ({ remedy, kept }) => holders.some(({ clusterId }) => clusterId === remedy.loss?.clusterId) && !isLost(kept),
-  );
-  const isGone = holders.length > 0 && holders.every(({ isErased }) => isErased);
-  world.check("I26", isGone && !isAnnounced && `the remedies together discard the acknowledged ${newest}`);
-  const [heir] = after;
-  if (hadProduction && heir?.clusterId !== undefined && isLost(checker.clusterId))
-    checker.onMade(heir.clusterId, [], true);
-  return true;
-}
-
-function erasureOf(world: Machines, machine: Machine): Erasure | undefined {
-  const [remedy] = adviceOf(world, machine);
-  if (remedy === undefined || !("loss" in remedy)) return undefined;
-  if (remedy.action === "rejoin" || remedy.action === "join")
-    return { remedy, machines: leavers(world, machine, remedy), kept: remedy.clusterId };
-  const named = remedy.action === "empty" ? remedy.servers.map((id) => world.withId(id)) : allServers(world);
-  const machines = named.filter(({ host }) => world.clusterId(host) === remedy.loss.clusterId);
-  return machines.length === 0 ? undefined : { remedy, machines, kept: world.clusterId(machine.host) };
 }
 
 /**
@@ -392,13 +276,17 @@ function* recover(world: Machines, remedies: readonly Extract<Remedy, { action: 
   const advised = remedies.map(({ servers }) => servers);
   const { production } = world;
   const survivors = survivorsAmong(world, production);
-  // With no data left, only disaster-recovery.md can help.
-  world.check("L10", advised.length === 0 && survivors.length > 0 && "there is no leader, and no server has a remedy");
+  world.check("L10", advised.length === 0 && "there is no leader, and no server has a remedy");
   world.check("L10", !world.hasLostDisks && "only a recovery helps, although no disk was lost");
-  const named = recoverable(world).filter(({ id }) => advised.some((ids) => ids.length === 0 || ids.includes(id)));
-  world.check("L10", named.length === 0 && survivors.length > 0 && "the recovery names no server with data");
+  const named = survivors.filter(({ id }) => advised.some((ids) => ids.length === 0 || ids.includes(id)));
+  world.check("L10", named.length === 0 && "the recovery names no server with data");
   world.counts.remedies++;
   yield* rebuild(world, named[0], production, { remedy: remedies[0] });
+}
+
+function* restoreAll(world: Machines): Story {
+  world.check("L10", !world.hasLostDisks && "production has no data, although no disk was lost");
+  yield* rebuild(world, undefined, world.production);
 }
 
 /** Writes a file and restarts its server, unless that runs with the same text. */

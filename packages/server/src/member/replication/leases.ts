@@ -1,12 +1,13 @@
 /**
  * The leases under which servers answer their clients (§12.1 of the consensus). A lease lasts for an election timeout
- * from when its holder *sent* the question that was answered, so delay can only shorten it.
+ * from when its holder *sent* the question that was answered, so delay can only shorten it. It is never longer than the
+ * leader's timeout, or the length in the log (`../roles/lease-length.ts`).
  *
  * - A leader has one from each message that a quorum acknowledges.
  * - Any other server asks its leader in its acknowledgements and reports. The leader echoes the request while it has a
  *   lease itself, and that server's reports over the present connection are recent (`PeerLease.isPunctual`).
  *
- * **Invariant**: no lease outlasts the leader's last contact with a quorum by more than two election timeouts.
+ * **Invariant**: no lease outlasts the leader's last contact with a quorum by more than twice the logged length.
  */
 import type { Core, Timeouts } from "@rookery/consensus";
 import type { Message, PeerMessage } from "@rookery/protocol/peer";
@@ -17,7 +18,12 @@ export type Touch = Extract<PeerMessage, { type: "touch" }>;
 /** For how many election timeouts a report may be late before its server gets no further lease. */
 const LATE_TIMEOUTS = 3;
 
+/** The length of leases until the log has another, in milliseconds. It is the default election timeout. */
+export const FIRST_LEASE_MS = 2000;
+
 export class Leases {
+  /** The length of leases that the applied entries have set. */
+  logged: () => number | undefined = () => undefined;
   private readonly peers = new Map<number, PeerLease>();
   /** The servers whose present connection has not shown yet which process they are. */
   private readonly unknown = new Set<number>();
@@ -42,9 +48,22 @@ export class Leases {
     return this.peers.get(sid);
   }
 
-  /** The longest election timeout in the ensemble, which is the longest lease. */
-  get electionMsMax(): number {
-    return Math.max(this.timeouts.electionMs, ...[...this.peers.values()].map(({ electionMs }) => electionMs));
+  get loggedMs(): number {
+    return this.logged() ?? FIRST_LEASE_MS;
+  }
+
+  /** The longest lease that an earlier leader can have given. One of peer protocol 5 logs none, so the peers count too. */
+  get longestMs(): number {
+    const timeouts = [this.timeouts, ...this.peers.values()].map(({ electionMs }) => electionMs);
+    // mutation: logged-lease-counts
+    const { loggedMs } = this;
+    return Math.max(loggedMs, ...timeouts);
+  }
+
+  /** The length of the leases that this member has and gives as a leader. */
+  private get lengthMs(): number {
+    // mutation: lease-within-logged
+    return Math.min(this.timeouts.electionMs, this.loggedMs);
   }
 
   // ── This member's lease ────────────────────────────────────────────────────────────────────────────────────
@@ -80,7 +99,7 @@ export class Leases {
   }
 
   private leads(nowMs: number): boolean {
-    if (nowMs >= this.ownUntilMs) this.ownUntilMs = this.core.quorumHeardAt(nowMs) + this.timeouts.electionMs;
+    if (nowMs >= this.ownUntilMs) this.ownUntilMs = this.core.quorumHeardAt(nowMs) + this.lengthMs;
     // mutation: leader-lease
     return nowMs < this.ownUntilMs;
   }
@@ -115,19 +134,19 @@ export class Leases {
     const { electionMs } = this.timeouts;
     // The leader's clock has gone on while its message travelled, so this is no later than what it showed then.
     const coveredAt = Math.max(1, Math.floor(sentAt + untilMs - arrivedMs));
-    const isUrgent = peer.heldUntilMs < nowMs + electionMs / 2;
+    const isUrgent = peer.heldUntilMs < nowMs + Math.min(electionMs, peer.electionMs) / 2;
     return { coveredAt, ...(isUrgent && { leaseAsked: Math.floor(nowMs) + electionMs }) };
   }
 
   /** Whether the leader is heard, and has stopped renewing this member's lease all the same. */
   isWithheld(leader: number): boolean {
     const peer = this.peers.get(leader);
-    const halfMs = this.timeouts.electionMs / 2;
     if (peer === undefined || peer.heldUntilMs < 0) return false;
+    const halfMs = Math.min(this.timeouts.electionMs, peer.electionMs) / 2;
     return peer.heldUntilMs < peer.connection.arrivedMs + halfMs + this.timeouts.heartbeatMs;
   }
 
-  /** Gives the peer the lease that it has asked for, if it may have one. Returns the echo of its request. */
+  /** Gives the peer the lease that it has asked for, if it may have one. Returns its end, on the peer's clock. */
   grant(sid: number, nowMs: number): number | undefined {
     const peer = this.peers.get(sid);
     if (peer === undefined || peer.connection.asked === 0) return undefined;
@@ -138,7 +157,9 @@ export class Leases {
     if (peer.isPunctual && nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * electionMs) return undefined;
     if (this.core.learners.get(sid)?.active !== true || !this.leads(nowMs)) return undefined;
     peer.renew(peer.connection.askedMs);
-    return peer.connection.asked;
+    // mutation: leader-shortens-lease
+    const excessMs = Math.max(0, peer.electionMs - this.lengthMs);
+    return peer.connection.asked - excessMs;
   }
 
   // ── Receiving ──────────────────────────────────────────────────────────────────────────────────────────────

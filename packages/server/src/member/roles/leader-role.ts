@@ -23,6 +23,7 @@ import { type Decision, isAccepted, logIndexOf, rejected } from "./decision.ts";
 import { type AnnouncementParts, Announcements } from "./format-and-member-entries.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { Ownership, type OwnershipParts } from "./ownership.ts";
+import { LeaseLength } from "./lease-length.ts";
 import { Proposer } from "./proposer.ts";
 import { type ExpiryParts, SessionExpiry } from "./session-expiry.ts";
 import { bytesOfWork, estimateOf, type LeaderTasks, type OwnWork, sessionOfWork, type Work } from "./work.ts";
@@ -43,6 +44,7 @@ export class LeaderRole implements LeaderTasks {
   readonly ownership: Ownership;
   readonly owners: Owners<ServerSession>;
   readonly announcements: Announcements;
+  readonly leaseLength: LeaseLength;
   private readonly cleanup: ContainerCleanup;
   private readonly base: MemberContext;
   private readonly replication: Replication;
@@ -78,6 +80,7 @@ export class LeaderRole implements LeaderTasks {
     this.ownership = new Ownership(parts, owners, this.proposer, this, (session) => this.cancelQueued(session));
     this.expiry = new SessionExpiry(parts, clock, this);
     this.cleanup = new ContainerCleanup(base, replication, this.proposer, this);
+    this.leaseLength = new LeaseLength(parts, this.proposer, this);
     this.announcements = new Announcements(parts, this.proposer, this);
   }
 
@@ -85,6 +88,7 @@ export class LeaderRole implements LeaderTasks {
     this.isStopped = true;
     this.expiry.stop();
     this.cleanup.stop();
+    this.leaseLength.stop();
   }
 
   // ── Requests ───────────────────────────────────────────────────────────────────────────────────────────────

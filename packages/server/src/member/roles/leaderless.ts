@@ -32,7 +32,6 @@ export class Leaderless {
   private searchingSinceMs = 0;
   /** When the member last knew a leader, although it could not serve yet. */
   private joiningMs = Number.NEGATIVE_INFINITY;
-  private readonly startedEmpty: boolean;
 
   constructor(
     private readonly base: MemberContext,
@@ -42,7 +41,6 @@ export class Leaderless {
     private readonly identity: ClusterIdentity | undefined,
     private readonly formats: Pick<Formats, "explain">,
   ) {
-    this.startedEmpty = base.engine.log.last.index === 0;
     if (base.options.ensemble === undefined) return;
     // A member of an ensemble starts in an election.
     base.stats.metrics.looking_count = 1;
@@ -152,14 +150,6 @@ export class Leaderless {
   }
 
   /**
-   * A disk that began empty holds only the beginning of the history until it has caught up once. A log alone does not
-   * count, since only a leader can say how much of it is committed.
-   */
-  private get hasData(): boolean {
-    return this.startedEmpty ? Number.isFinite(this.role.servesFromMs) : this.base.tree.applied.index > 0;
-  }
-
-  /**
    * As in ZooKeeper, only the time in which a server looks for a leader counts. One that catches up has a quorum, whose
    * servers can give its clients current data.
    */
@@ -172,7 +162,7 @@ export class Leaderless {
     // mutation: read-only-delay
     if (lookingMs < Math.max(2000, options.tickTimeMs)) return;
     // mutation: read-only-needs-data
-    if (!this.hasData) return;
+    if (this.base.isFilling) return;
     this.role.isReadOnly = true;
     logger.warn({ code: "READ_ONLY_MODE" }, "no quorum: serving reads only, to clients that allow read-only mode");
   }

@@ -61,7 +61,7 @@ export class Proposer {
 
   /** @param onSlowDecision - Called after a request that may have taken long to decide. */
   constructor(
-    { base, replication, membership, inFlight, sessions }: ProposerParts,
+    { base, replication, membership, identity, inFlight, sessions }: ProposerParts,
     private readonly owners: Owners<ServerSession>,
     private readonly onSlowDecision: () => void,
   ) {
@@ -85,7 +85,7 @@ export class Proposer {
         hard ? "a write was refused by a quota" : "a soft quota is exceeded",
       );
     });
-    this.reconfiguring = new Reconfigurer(base, replication, membership, parts.identity);
+    this.reconfiguring = new Reconfigurer(base, replication, membership, identity);
     this.appliedMin = replication.core.last.index;
   }
 

@@ -148,13 +148,12 @@ export class SessionExpiry {
 
   /**
    * No server answers clients under an earlier leader after this time. Every quorum of that leader had a server of any
-   * quorum of this one, and its leases end two election timeouts after its last contact with a quorum. That holds also
+   * quorum of this one, and its leases end two lengths after its last contact with a quorum. That holds also
    * if all members follow this leader, since a guest or a removed server may have such a lease.
    */
   private get earlierLeasesEndMs(): number {
     const { contactsMs, beganMs } = this;
-    const { leases } = this.replication;
     const agoMs = this.electors.quorumIndex((sid) => Math.max(0, beganMs - (contactsMs.get(sid) ?? beganMs)));
-    return beganMs - agoMs + onAnyClock(2 * leases.electionMsMax);
+    return beganMs - agoMs + onAnyClock(2 * this.replication.leases.longestMs);
   }
 }

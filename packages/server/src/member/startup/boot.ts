@@ -12,7 +12,7 @@ import {
   type MemberSpec,
   timeoutsOf,
 } from "@rookery/consensus";
-import { ENTRY, readEpochs, readMembers, rowOf, withEpochMembers } from "@rookery/consensus/internal";
+import { ENTRY, markedAt, readEpochs, readMembers, rowOf, withEpochMembers, withMarks } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { chainOfFinal, checksumOf } from "@rookery/storage/internal";
 import { dataOf } from "../../ensemble/config-entry-payload.ts";
@@ -74,6 +74,8 @@ export interface StoredConsensus {
   readonly members?: Uint8Array | undefined;
   /** The bytes that `writeEpochMembers` made by then. */
   readonly epochMembers?: Uint8Array | undefined;
+  /** The bytes that `writeMarks` made by then. */
+  readonly marks?: Uint8Array | undefined;
 }
 
 /** The epochs of state and log, and the entries that have set the members. */
@@ -81,7 +83,7 @@ export async function rowsOf(
   { log, state }: StorageEngine,
   stored: StoredConsensus,
 ): Promise<{ readonly epochs: readonly EpochRow[]; readonly configurations: readonly ConfigurationRow[] }> {
-  const epochs = withEpochMembers(readEpochs(stored.consensus), stored.epochMembers);
+  let epochs = withMarks(withEpochMembers(readEpochs(stored.consensus), stored.epochMembers), stored.marks);
   const configurations: ConfigurationRow[] = stored.members === undefined ? [] : [readMembers(stored.members)];
   let from = state.applied.index + 1;
   while (from <= log.last.index) {
@@ -89,6 +91,7 @@ export async function rowsOf(
     for (const entry of entries) {
       if (entry.kind === ENTRY.epochStart) epochs.push(rowOf(entry));
       else if (entry.kind === ENTRY.reconfig || entry.kind === ENTRY.reconfigDone) configurations.push(entry);
+      if (entry.counter === 1) epochs = markedAt(epochs, entry);
     }
     from += entries.length;
   }
@@ -114,6 +117,7 @@ export async function bootOf(
     firstIndex: log.firstIndex,
     last: log.last,
     applied: state.applied,
+    commitHint: engine.recovery.commitHint,
     epochs,
     configurations,
   };

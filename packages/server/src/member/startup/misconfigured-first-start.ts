@@ -25,7 +25,7 @@ export async function countsAsEmpty(
   ensemble: Pick<EnsembleOptions, "sid" | "members" | "clusterId" | "autocreate" | "vouched">,
   { reconfigEnabled, autoJoin }: Partial<Pick<ServerOptions, "reconfigEnabled" | "autoJoin">>,
 ): Promise<boolean> {
-  const { sid, members, clusterId, autocreate, vouched } = ensemble;
+  const { sid, members, clusterId, vouched } = ensemble;
   const { meta, log, recovery } = engine;
   const hasOtherId = meta.sid !== sid;
   const isBlank = meta.acceptedEpoch === 0 && log.last.index === 0;
@@ -46,7 +46,7 @@ export async function countsAsEmpty(
   if (traces.hasSessions) return false;
   if (clusterId !== undefined) return true;
   const mayHaveGuests = traces.hadLines && (reconfigEnabled === true || autoJoin === true);
-  return !mayHaveGuests && (!needsPermit({ autocreate, autoJoin }) || vouched === true);
+  return !mayHaveGuests && (!needsPermit({ ...ensemble, autoJoin }) || vouched === true);
 }
 
 function hasOnlyLedItself({ meta, log, state }: StorageEngine): boolean {
