@@ -141,3 +141,26 @@ describe("empty servers that have joined a standalone one without a marker (§13
     expect(cluster.values(3)).toEqual(["first"]);
   });
 });
+
+describe("a server that grows (§13.7)", () => {
+  // kills mutation: members-durable-first
+  it("gives the new servers nothing before its own disk names them", () => {
+    const given: Record<number, readonly MemberSpec[]> = { 1: linesOf(1) };
+    const cluster = new Cluster({ members: ensembleOf(3), given });
+    cluster.start(1);
+    cluster.propose(cluster.elect(), "first");
+    cluster.advance(500);
+    cluster.crash(1);
+    given[1] = ensembleOf(3);
+    for (const sid of [2, 3]) cluster.vouch(sid);
+    cluster.start(1, 2, 3);
+    cluster.advanceUntil(() => cluster.core(1).promises.acceptedEpoch === 2);
+    cluster.setDisk(1, Number.POSITIVE_INFINITY);
+    cluster.advance(1000);
+    expect(cluster.core(1).last.epoch).toBe(2);
+    expect([2, 3].map((sid) => cluster.onDisk(sid))).toEqual([[], []]);
+    cluster.setDisk(1, 1);
+    cluster.advance(1000);
+    expect(cluster.values(3)).toEqual(["first"]);
+  });
+});

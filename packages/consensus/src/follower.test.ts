@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { ensembleOf } from "../test/cluster.ts";
+import { chainOf, ensembleOf } from "../test/cluster.ts";
 import {
   append,
   heartbeat,
@@ -12,7 +12,7 @@ import {
   rowsOf,
   TIMEOUTS,
 } from "../test/lone.ts";
-import { type Entry, GENESIS, type StoreOperation } from "./types.ts";
+import { type Entry, GENESIS, type StoreOperation, UNKNOWN_CHAIN } from "./types.ts";
 
 /** The log of the leader, server 2: epoch 1 with three writes, then epoch 2 with two. */
 const leaderLog = history({ epoch: 1, leader: 3, writes: 3 }, { epoch: 2, leader: 2, writes: 2 });
@@ -177,14 +177,10 @@ describe("a follower's log", () => {
     expect(lone.core.last.index).toBe(3);
   });
 
-  it("S1 an append whose predecessor has another zxid, or another chain, is rejected", () => {
+  it("S1 an append whose predecessor has another zxid is rejected", () => {
     follow(leaderLog.slice(0, 3));
     const reject = { last: positionOf(at(3)), epochs: rowsOf(leaderLog.slice(0, 3)) };
     lone.hear(2, append(3, { ...at(3), epoch: 2, counter: 2 }, [at(4)]));
-    expect(lastAck()?.reject).toEqual(reject);
-    lone.wait(TIMEOUTS.heartbeatMs + 1);
-    lone.sent = [];
-    lone.hear(2, append(3, { ...at(3), chain: at(3).chain + 1 }, [at(4)]));
     expect(lastAck()?.reject).toEqual(reject);
     expect(lone.core.last.index).toBe(3);
   });
@@ -226,15 +222,46 @@ describe("a follower's log", () => {
     expect(lone.core.last.index).toBe(6);
   });
 
-  it("S2 a conflict with what is committed is not followed: the server stops and says that the disks have diverged", () => {
-    const other = history({ epoch: 1, leader: 3, writes: 5 });
-    follow(other, 5);
-    lone.hear(2, append(3, at(4), [at(5), at(6)]));
-    expect(lone.fatal?.code).toBe("diverged");
-    expect(lone.fatal?.message).toContain("committed 5 (zxid 0x100000004)");
-    expect(kinds()).toEqual([]);
-    lone.hear(2, append(3, at(4), [at(5)]));
-    expect(lone.stores).toEqual([]);
+  describe("S5 a leader with another history", () => {
+    const longer = history({ epoch: 1, leader: 3, writes: 5 });
+    /** The leader's epochs, with other writes in the second, as a copy of the disks has them. */
+    const twin = leaderLog.slice(0, 5);
+    for (const entry of leaderLog.slice(5)) {
+      const other = { ...entry, payload: Uint8Array.of(7) };
+      twin.push({ ...other, chain: chainOf((twin.at(-1) as Entry).chain, other) });
+    }
+    const next = history({ epoch: 1, leader: 3, writes: 3 }, { epoch: 2, leader: 2, writes: 9 });
+    const snapshot = () => lone.core.install(lone.now, 2, positionOf(next[11] as Entry), rowsOf(next));
+    const hears = (prev: Entry, ...entries: Entry[]) => () => lone.hear(2, append(3, prev, entries));
+
+    // kills mutation: commit-hint-counts, snapshot-lacks-committed, marks-differ, same-zxid-other-chain, chain-continues
+    it.each([
+      ["an entry in place of an applied one", { log: longer, applied: 5 }, hears(at(4), at(5), at(6))],
+      ["an entry in place of one that was committed before a crash", { log: longer, commitHint: 5 }, hears(at(4), at(5))],
+      ["a snapshot without a committed entry", { log: longer, applied: 5 }, snapshot],
+      ["a snapshot with other entries in the same epoch", { log: twin, applied: 6 }, snapshot],
+      ["another predecessor under the same zxid", { log: twin }, hears(at(7))],
+      ["another entry under the same zxid", { log: twin }, hears(at(5), at(6))],
+      ["an entry that continues another log", { log: twin }, hears({ ...at(7), chain: UNKNOWN_CHAIN }, next[7] as Entry)],
+    ])("is left when it sends %s, and is ignored until it connects again", (_, options, act) => {
+      lone = new Lone({ sid: 1, ...options });
+      lone.led(2, 3, at(6));
+      lone.stores = [];
+      act();
+      lone.flush();
+      expect([lone.forked, lone.fatal, lone.stores]).toEqual([2, undefined, []]);
+      lone.hear(2, leading(2, 3));
+      expect(lone.core.role.role).toBe("looking");
+      lone.core.linkDown(lone.now, 2);
+      lone.core.linkUp(lone.now, 2);
+      lone.hear(2, leading(2, 3));
+      expect(lone.core.role.role).toBe("following");
+    });
+
+    it("may replace entries that are not known to be committed by a snapshot", () => {
+      follow(longer, 4);
+      expect(snapshot()).toBe(true);
+    });
   });
 
   it("S3 a follower commits no further than its log is known to match the leader's, whatever the leader has committed", () => {

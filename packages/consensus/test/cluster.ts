@@ -115,6 +115,8 @@ export interface ClusterOptions {
   readonly timeouts?: Timeouts;
   readonly limits?: Partial<Limits>;
   readonly latencyMs?: number;
+  /** The latency of the links of these servers, by sid. */
+  readonly distantMs?: Readonly<Record<number, number>>;
   readonly diskMs?: number;
   readonly priorities?: Readonly<Record<number, number>>;
   readonly configHashes?: Readonly<Record<number, number>>;
@@ -484,7 +486,8 @@ export class Cluster {
     if (lost) return;
     const link = this.network.link(from, to);
     const { connection } = link;
-    this.clock.after(this.latencyMs, () => {
+    const { distantMs = {} } = this.options;
+    this.clock.after(distantMs[from] ?? distantMs[to] ?? this.latencyMs, () => {
       if (!link.alive || link.connection !== connection || way.cuts > 0) return;
       if (way.held !== undefined) way.held.push(message);
       else target.core?.receive(this.now, from, message);

@@ -3,7 +3,7 @@
  * and its writes become durable when the test says so.
  */
 
-import { encodeEpochStart, GENESIS_ROW, rowOf } from "../src/epoch-table.ts";
+import { encodeEpochStart, GENESIS_ROW, markedAt, rowOf } from "../src/epoch-table.ts";
 import {
   type Configuration,
   Core,
@@ -43,6 +43,7 @@ export interface LoneOptions {
   readonly log?: readonly Entry[];
   /** The last index that the state has applied at the start. */
   readonly applied?: number;
+  readonly commitHint?: number;
   readonly promises?: Partial<Promises>;
   readonly limits?: Partial<Limits>;
   readonly timeouts?: Timeouts;
@@ -66,6 +67,7 @@ function diskOf(sid: number): number {
 }
 
 export class Lone {
+  forked: number | undefined;
   now = 1000;
   readonly core: Core;
   readonly sid: number;
@@ -118,6 +120,7 @@ export class Lone {
         firstIndex: 1,
         last,
         applied: log[applied - 1] ?? GENESIS,
+        commitHint: options.commitHint,
         epochs: rowsOf(log),
         vouched: options.vouched ?? false,
         autocreate: options.autocreate,
@@ -143,6 +146,7 @@ export class Lone {
       this.snapshots.push(...effects.snapshots);
       this.snapshotsCancelled.push(...effects.snapshotsCancelled);
       if (effects.room) this.capacityEffects++;
+      this.forked = effects.forked ?? this.forked;
       this.fatal = effects.fatal ?? this.fatal;
       this.deliveredTo = Math.max(this.deliveredTo, effects.deliverTo);
     }
@@ -253,7 +257,8 @@ export function history(...epochs: readonly { epoch: number; leader: number; wri
 }
 
 export function rowsOf(log: readonly Entry[]): EpochRow[] {
-  return [GENESIS_ROW, ...log.filter(({ kind }) => kind === ENTRY.epochStart).map(rowOf)];
+  const rows = [GENESIS_ROW, ...log.filter(({ kind }) => kind === ENTRY.epochStart).map(rowOf)];
+  return log.filter(({ counter }) => counter === 1).reduce(markedAt, rows);
 }
 
 export function positionOf({ index, epoch, counter, chain }: Position): Position {

@@ -23,14 +23,14 @@ const bytes = fc.oneof(
 const position: fc.Arbitrary<Position> = fc.record({ index: safe, epoch: uint32, counter: uint32, chain: uint32 });
 
 const rows = fc
-  .array(fc.tuple(fc.integer({ min: 1, max: 0xffff }), sidOrNone, fc.nat(2 ** 31)), { maxLength: 6 })
+  .array(fc.tuple(fc.integer({ min: 1, max: 0xffff }), sidOrNone, fc.nat(2 ** 31), uint32), { maxLength: 6 })
   .map((steps) => {
     let epoch = 0;
     let startIndex = 1;
-    return steps.map(([stride, leader, length]) => {
+    return steps.map(([stride, leader, length, mark]) => {
       epoch += stride;
       startIndex += length;
-      return { epoch, leader, startIndex };
+      return { epoch, leader, startIndex, ...(mark > 0 && { mark }) };
     });
   });
 
@@ -283,12 +283,11 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
       optional: fc.record(
         {
           members: memberSums,
-          missing: memberSums,
           serving: fc.constant(true),
           announces: fc.constant(true),
           awaited: fc.array(sid, { minLength: 1, maxLength: 5 }),
           added: fc.array(sid, { minLength: 1, maxLength: 5 }),
-          ids: fc.array(sid, { minLength: 1, maxLength: 5 }),
+          founding: fc.array(sid, { maxLength: 5 }),
           writes: fc.record({ epoch: uint32, counter: uint32, untilMs: safe }),
           lineage: fc.record(
             {
@@ -297,7 +296,6 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
               isClone: fc.boolean(),
               replaces: fc.array(fc.stringMatching(/^[0-9a-f]{16}$/), { minLength: 1, maxLength: 3 }),
               originals: fc.array(fc.stringMatching(/^[0-9a-f]{16}$/), { minLength: 1, maxLength: 3 }),
-              seats: memberSums,
             },
             { requiredKeys: ["sources", "epoch", "isClone"] },
           ),
@@ -333,16 +331,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
         { connected: fc.array(sid, { maxLength: 9 }), problem: fc.string({ minLength: 1, maxLength: 60 }) },
         { requiredKeys: ["connected"] },
       ),
-      rival: fc.record(
-        {
-          fromSid: sid,
-          clusterId: fc.stringMatching(/^[0-9a-f]{16}$/),
-          isSuccessor: fc.constant(true),
-          isRecorded: fc.constant(true),
-          missing: memberSums,
-        },
-        { requiredKeys: ["fromSid", "clusterId"] },
-      ),
+      rival: fc.record({ fromSid: sid, clusterId: fc.stringMatching(/^[0-9a-f]{16}$/) }),
     },
     { requiredKeys: ["type"] },
   ),

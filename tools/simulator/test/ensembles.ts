@@ -2,6 +2,7 @@
 import { expect } from "vitest";
 import { runStory } from "../src/ensembles/run.ts";
 import { type Story, World } from "../src/ensembles/world.ts";
+import type { ProcessPlan } from "../src/members/process.ts";
 
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
 
@@ -9,8 +10,6 @@ const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
 export const SETTLE_MS = 15_000;
 /** How long two ensembles may both serve once they can reach each other: one pause between calls, and a little more. */
 export const MEET_MS = 1000;
-/** The same, for an ensemble of which one server is heard: it must call again after an election timeout. */
-export const CONFIRM_MS = 3 * MEET_MS;
 /** Long enough for empty servers to bootstrap, and for every server to call every other several times. */
 export const WATCH_MS = 3000;
 
@@ -31,22 +30,21 @@ export function withSeeds<const Case extends object>(cases: readonly Case[]): (C
 }
 
 /** Runs the steps in simulated time, and expects that they break no rule. */
-export async function simulate(seed: number, steps: (world: World) => Story): Promise<void> {
-  const { violation, counts } = await runStory(new World(seed, undefined), steps);
+export async function simulate(seed: number, steps: (world: World) => Story, plan?: Partial<ProcessPlan>, electionMsMax?: number): Promise<void> {
+  const { violation, counts } = await runStory(new World(seed, undefined, plan, electionMsMax), steps);
   expect(violation).toBeUndefined();
   expect(counts.writes).toBeGreaterThan(0);
 }
 
 /**
  * Bootstraps an ensemble, lets it grow, and writes /data.
- * @param needsPermit - The servers have `db.autocreate=false`.
  * @param size - How many servers the lines name, and how many there are in the end.
  */
-export function* grown(world: World, needsPermit: boolean, size: readonly [number, number]): Story<Ensemble> {
+export function* grown(world: World, size: readonly [number, number]): Story<Ensemble> {
   const [first, count] = size;
   const all = Array.from({ length: count }, (_, at) => at + 1);
   const initial = all.slice(0, first);
-  for (const sid of all) world.start(sid, { sid, lines: linesOf([...initial, sid]), autocreate: !needsPermit });
+  for (const sid of all) world.start(sid, { sid, lines: linesOf([...initial, sid]) });
   yield* bootstraps(world, initial);
   yield* allVote(world, all);
   yield* world.write(count, "/data");
@@ -59,9 +57,7 @@ export function* grown(world: World, needsPermit: boolean, size: readonly [numbe
 
 export function* bootstraps(world: World, hosts: readonly number[]): Story {
   yield* world.until("L1", `hosts ${hosts} bootstrap`, SETTLE_MS, () => {
-    for (const member of hosts.map((host) => world.member(host))) {
-      if (member?.base.options.ensemble?.autocreate === false) member.identity?.permit();
-    }
+    for (const host of hosts) world.member(host)?.identity?.permit();
     return hosts.every((host) => world.votes(host));
   });
 }

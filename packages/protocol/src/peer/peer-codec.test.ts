@@ -410,7 +410,8 @@ function referenceOf(message: WireMessage): peer.Envelope.$Shape {
     }
     case "appendAck": {
       const { epoch, durable, applied, sentAt, readSeq, reject, unfit, full, guest, commitsLocally } = message;
-      const epochs = reject?.epochs.map(({ epoch, leader, startIndex }) => ({
+      const epochs = reject?.epochs.map(({ epoch, leader, startIndex, mark }) => ({
+ ...(mark && { mark }),
         epoch,
         leader,
         startIndex: n(startIndex),

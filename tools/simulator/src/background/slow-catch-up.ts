@@ -41,6 +41,7 @@ export function* slowCatchUp(world: World): Story {
   world.process(host).start();
   const knowsLeader = () => (world.member(host)?.replication.role.leader ?? 0) !== 0;
   yield* world.until("L2", `host ${host} finds the leader`, CATCH_UP_MS, knowsLeader);
+  if (disk === "replaced" && chance.happens(0.5)) yield* restartHalfway(world, host);
   const endUs = world.now + 1000 * CATCH_UP_MS;
   while (world.member(host)?.role.hasLeader !== true && world.now < endUs) {
     yield* findsOrIsRefused(world, host, "/last");
@@ -48,6 +49,22 @@ export function* slowCatchUp(world: World): Story {
   }
   links.heal();
   yield* allServe(world);
+}
+
+/** The new disk has stored the first of the missed writes when its server restarts without a quorum. */
+function* restartHalfway(world: World, host: number): Story {
+  yield* world.until("L2", `host ${host} gets its first write`, CATCH_UP_MS, () => {
+    const tree = world.member(host)?.base.tree;
+    return tree?.busy === false && tree.find("/first") !== undefined;
+  });
+  void world.member(host)?.commits.commitNow();
+  yield* world.wait(200);
+  world.process(host).crash("is killed");
+  isolate(world, host);
+  world.process(host).start();
+  yield* world.wait(ALONE_MS);
+  yield* findsOrIsRefused(world, host, "/last");
+  world.links.heal();
 }
 
 function* findsOrIsRefused(world: World, host: number, path: string): Story {

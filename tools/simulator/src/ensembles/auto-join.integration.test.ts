@@ -23,7 +23,7 @@ describe("servers that came by autoJoin", () => {
     ({ seed, needsPermit, autoJoin }) =>
       simulate(seed, function* (world) {
         const { chance } = world;
-        const { id, initial, later, all } = yield* grown(world, needsPermit, [3, 5]);
+        const { id, initial, later, all } = yield* grown(world, [3, 5]);
         world.invariants.set("I20", () => othersThan(world, id, all));
         for (let rounds = 2; rounds > 0; rounds--) {
           const away = [chance.one(later), chance.one(all)];

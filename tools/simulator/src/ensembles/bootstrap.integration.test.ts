@@ -1,8 +1,7 @@
+import { ErrorCode } from "@rookery/protocol/client";
 import { describe, it } from "vitest";
 import {
   bootstraps,
-  CONFIRM_MS,
-  type Ensemble,
   grown,
   has,
   linesOf,
@@ -15,7 +14,8 @@ import {
   WATCH_MS,
   withSeeds,
 } from "../../test/ensembles.ts";
-import { HOSTS, type Story, type World } from "./world.ts";
+import { askForMembers } from "../members/operator.ts";
+import { HOSTS } from "./world.ts";
 
 /** How many servers the lines name, and how many there are after `autoJoin`. */
 const SIZES = [
@@ -26,16 +26,19 @@ const SIZES = [
 ] as const;
 
 describe("the servers of the lines, when all of them return with empty disks", () => {
-  // kills mutation: bootstrap-permit, listen-before-bootstrap, bootstrap-beside-data, given-id-never-bootstraps
-  it.each(withSeeds(["permit", "clusterId", "call"].flatMap((guard) => SIZES.map((size) => ({ guard, size })))))(
-    "bootstrap nothing if a setting forbids it, or a server with data calls: %j",
+  // kills mutation: auto-join-needs-permit, bootstrap-permit, listen-before-bootstrap, bootstrap-beside-data, given-id-never-bootstraps
+  it.each(withSeeds(["defaults", "clusterId", "call"].flatMap((guard) => SIZES.map((size) => ({ guard, size })))))(
+    "bootstrap nothing without a permit, nor with one if they have a clusterId or a server with data calls: %j",
     ({ seed, guard, size }) =>
       simulate(seed, function* (world) {
         const { chance, links } = world;
-        const ensemble = yield* grown(world, guard === "permit", size);
+        const ensemble = yield* grown(world, size);
         const { id, initial, later, all } = ensemble;
         world.invariants.set("I20", () => othersThan(world, id, all));
-        for (const host of initial) world.process(host).renew();
+        for (const host of initial) {
+          world.process(host).renew();
+          world.process(host).vouched = guard !== "defaults";
+        }
         // A server that has not served since its start invites nobody.
         if (chance.happens(0.5)) {
           for (const host of later) world.start(host);
@@ -57,71 +60,54 @@ describe("the servers of the lines, when all of them return with empty disks", (
       }),
   );
 
-  // kills mutation: disconnect-other-cluster, refuse-other-cluster, younger-stops, pass-rival-on, one-call-stops-nobody, leftovers-stop-nobody
-  it.each(
-    withSeeds([
-      ...[false, true].flatMap((isDeliberate) => SIZES.map((size) => ({ isDeliberate, size, reachesOne: false }))),
-      { isDeliberate: false, size: [3, 7] as const, reachesOne: true },
-    ]),
-  )(
-    "bootstrap behind a partition, and then stop if the older ensemble has a quorum: %j",
-    ({ seed, isDeliberate, size, reachesOne }) =>
+  // kills mutation: disconnect-other-cluster, refuse-other-cluster
+  it.each(withSeeds(SIZES.map((size) => ({ size }))))(
+    "bootstrap with a false permit behind a partition, and the two ensembles then refuse each other: %j",
+    ({ seed, size }) =>
       simulate(seed, function* (world) {
-        const { chance, links } = world;
-        const ensemble = yield* grown(world, isDeliberate, size);
-        const { id, initial, later, survives } = ensemble;
+        const { links } = world;
+        const ensemble = yield* grown(world, size);
+        const { id, initial, later, all, survives } = ensemble;
         const bystander = HOSTS;
         for (const host of initial) world.process(host).renew();
         links.cut([...initial, bystander], later, true);
         for (const host of initial) world.start(host);
         world.start(bystander, { sid: bystander, lines: linesOf([...initial, bystander]), clusterId: id });
-        world.invariants.set("I22", () => othersThan(world, id, [bystander]));
+        world.invariants.set("I22", () => othersThan(world, id, [bystander, ...later]));
+        world.invariants.set("I21", () => stopped(world, all));
         yield* bootstraps(world, initial);
+        world.process(bystander).crash("is stopped");
+        links.heal();
+        const isReported = (host: number) =>
+          world.member(host)?.identity?.whyMissing?.problem.includes(`leads to ensemble ${world.clusterId(1)}`);
+        yield* world.until("I22", "the older ensemble reports the younger", SETTLE_MS, () => later.every(isReported));
         yield* world.write(1, "/younger");
         if (survives) yield* world.write(later[0] as number, "/older");
-        world.invariants.set("I21", () => stopped(world, later));
-        if (survives) yield* cutOffServerCalls(world, ensemble);
-        // One server is enough to stop the whole ensemble. So is one caller.
-        const callers = chance.happens(0.3) ? [chance.one(later)] : later;
-        links.endCut(reachesOne || chance.happens(0.5) ? [chance.one(initial)] : initial, callers);
-        if (!survives) {
-          yield* world.wait(WATCH_MS);
-          world.check("I21", stopped(world, initial));
-          yield* world.write(1, "/goes-on");
-          return;
-        }
-        const limitMs = callers.length > 1 ? MEET_MS : CONFIRM_MS;
-        yield* world.until("I21", "the younger stops", limitMs, () =>
-          initial.every((host) => world.superseded.has(host)),
-        );
-        // The operator looks at the younger ensemble's data, with the older one out of reach.
-        world.process(bystander).crash("is stopped");
-        links.cut(initial, later, true);
-        for (const host of initial) world.start(host);
-        yield* world.until("I21", "the younger has its data", SETTLE_MS, () => initial.every(has(world, "/younger")));
+        world.check("I25", later.some(has(world, "/younger")) && "the ensembles have mixed");
         for (const host of initial) world.process(host).renew();
-        links.heal();
         for (const host of initial) world.start(host, { clusterId: id });
         yield* recovers(world, ensemble);
       }),
   );
 });
 
-/** A server of the older ensemble loses its quorum, and reaches the younger one before it has noticed that. */
-function* cutOffServerCalls(world: World, { initial, later }: Ensemble): Story {
-  const { links } = world;
-  const caller = later.find((host) => world.member(host)?.role.mode === "follower") as number;
-  const rest = later.filter((host) => host !== caller);
-  links.cut([caller], rest, false);
-  links.cut(rest, [caller], false);
-  links.endCut(initial, [caller]);
-  yield* world.wait(WATCH_MS);
-  world.check("I21", stopped(world, initial));
-  links.cut(initial, [caller], true);
-  links.endCut([caller], rest);
-  links.endCut(rest, [caller]);
-  for (const host of rest) links.flap(caller, host, 0);
-  // The younger ensemble forgets the call.
-  yield* world.wait(10_000);
-  yield* world.write(caller, "/together");
-}
+describe("a reconfig from one server to three", () => {
+  // kills mutation: reconfig-keeps-lines-a-quorum
+  it.each(withSeeds([{ autocreate: true }, { autocreate: false }]))(
+    "is refused if that server would bootstrap alone when it is emptied: %j",
+    ({ seed, autocreate }) =>
+      simulate(seed, function* (world) {
+        const settings = { autoJoin: false, options: { reconfigEnabled: true, skipAcl: true } };
+        world.start(1, { ...settings, sid: 1, lines: linesOf([1]), autocreate });
+        yield* bootstraps(world, [1]);
+        yield* world.write(1, "/data");
+        for (const sid of [2, 3]) world.start(sid, { ...settings, sid, lines: linesOf([1, 2, 3]) });
+        yield* world.until("L2", "the new servers follow", SETTLE_MS, () => [2, 3].every(has(world, "/data")));
+        const lines = [1, 2, 3].map((sid) => `server.${sid}=host${sid}:2888:3888;2181`).join();
+        const codes: (number | undefined)[] = [];
+        askForMembers(lines, (end) => world.dial(1, end), (code) => codes.push(code));
+        yield* world.until("L6", "the reconfig is answered", SETTLE_MS, () => codes.length > 0);
+        world.check("I20", codes[0] !== (autocreate ? ErrorCode.BADARGUMENTS : ErrorCode.OK) && `it gets ${codes}`);
+      }),
+  );
+});

@@ -2,7 +2,6 @@ import { describe, it } from "vitest";
 import {
   allVote,
   bootstraps,
-  CONFIRM_MS,
   grown,
   has,
   linesOf,
@@ -22,13 +21,12 @@ import { HOSTS } from "./world.ts";
 const RESTORED_DISK = 7;
 
 describe("an ensemble that meets foreign servers", () => {
-  // kills mutation: other-addresses-stop-nobody
-  it.each(withSeeds([{ needsPermit: false }, { needsPermit: true }]))(
+  it.each(withSeeds([{}, {}]))(
     "goes on when one with the same host names in another namespace gets an address of it: %j",
-    ({ seed, needsPermit }) =>
+    ({ seed }) =>
       simulate(seed, function* (world) {
         const { chance, links } = world;
-        const { initial, later, all } = yield* grown(world, needsPermit, [3, 5]);
+        const { initial, later, all } = yield* grown(world, [3, 5]);
         const namespace = all.length;
         const neighbours = initial.map((sid) => sid + namespace);
         for (const sid of initial) world.start(sid + namespace, { sid, lines: linesOf(initial), namespace });
@@ -39,7 +37,7 @@ describe("an ensemble that meets foreign servers", () => {
         world.reusedAddresses.set(gone, gone + namespace);
         const isRefused = (host: number) => /belongs to ensemble/.test(world.refusals.get(host) ?? "");
         yield* world.until("I22", "the calls are refused", SETTLE_MS, () => later.every(isRefused));
-        yield* world.wait(CONFIRM_MS);
+        yield* world.wait(WATCH_MS);
         world.reusedAddresses.clear();
         links.heal();
         world.start(gone);
@@ -48,15 +46,15 @@ describe("an ensemble that meets foreign servers", () => {
       }),
   );
 
-  // kills mutation: join-own-ensemble, other-addresses-stop-nobody
+  // kills mutation: join-own-ensemble
   it.each(
-    withSeeds([false, true].flatMap((needsPermit) => [3, 1].map((initialCount) => ({ needsPermit, initialCount })))),
+    withSeeds([3, 1, 3, 1].map((initialCount) => ({ initialCount }))),
   )(
     "keeps an emptied server that a wrong line of another ensemble leads to: %j",
-    ({ seed, needsPermit, initialCount }) =>
+    ({ seed, initialCount }) =>
       simulate(seed, function* (world) {
         const { chance, links } = world;
-        const ensemble = yield* grown(world, needsPermit, [initialCount, 3]);
+        const ensemble = yield* grown(world, [initialCount, 3]);
         const { id, initial, all } = ensemble;
         // A server whose lines name nobody else has only itself to compare.
         const victim = chance.one(initial.length === 1 ? ensemble.later : initial);
@@ -79,12 +77,11 @@ describe("an ensemble that meets foreign servers", () => {
       }),
   );
 
-  // kills mutation: leftovers-stop-nobody
   it.each(withSeeds([{ stray: 1 }, { stray: 2 }, { stray: 3 }]))(
     "refuses a disk of its predecessor, and a restored backup under a new id: %j",
     ({ seed, stray }) =>
       simulate(seed, function* (world) {
-        const { all } = yield* grown(world, false, [3, 3]);
+        const { all } = yield* grown(world, [3, 3]);
         const others = all.filter((host) => host !== stray);
         const disk = world.process(stray).copyDisk();
         for (const host of all) world.process(host).renew();
@@ -100,7 +97,7 @@ describe("an ensemble that meets foreign servers", () => {
         const source = world.process(others[0] as number);
         source.restart(MEET_MS);
         yield* world.until("L1", "a server stops", SETTLE_MS, () => source.state === "down");
-        const backup = yield* world.command(restoredCopy(source.copyDisk(), HOSTS, RESTORED_DISK));
+        const backup = yield* world.command(restoredCopy(source.copyDisk(), HOSTS, RESTORED_DISK, { isClone: true }));
         world.start(HOSTS, { sid: HOSTS, lines: linesOf([...all, HOSTS]) }).restoreFrom(backup);
         world.start(HOSTS);
         yield* world.until("I22", "the restored server is refused", SETTLE_MS, () => world.refusals.has(HOSTS));
@@ -114,7 +111,7 @@ describe("an ensemble that meets foreign servers", () => {
     ({ seed, count, isVouched }) =>
       simulate(seed, function* (world) {
         const { chance, links } = world;
-        const { initial, all } = yield* grown(world, false, [3, count]);
+        const { initial, all } = yield* grown(world, [3, count]);
         const original = chance.one(initial);
         const others = all.filter((host) => host !== original);
         const duplicate = HOSTS;

@@ -41,6 +41,8 @@ export class Checker {
   readonly replaced = new Set<string>();
   /** The voters of the newest reconfig, and the files of the servers that its leader was connected to. */
   private judged: { readonly version: string; readonly voters: Membership; readonly files: ReadonlyMap<number, ConfigFile> } | undefined;
+  /** The disks that have run with a file `initialize`. */
+  private readonly vouched = new Set<number>();
   private readonly checkedEpochs = new WeakMap<Member, number>();
   private paths = 0;
 
@@ -125,6 +127,7 @@ export class Checker {
       const { host, use } = machine;
       const member = world.member(host);
       if (member === undefined) continue;
+      if (member.base.options.ensemble?.vouched === true) this.vouched.add(member.base.engine.meta.nonce);
       const id = clusterIdOf(member);
       if (id !== undefined && !this.made.has(id)) {
         world.check("I20", !this.isBirthExcused(member) && `host ${host} has bootstrapped a second ensemble`);
@@ -157,12 +160,15 @@ export class Checker {
    * their disks, or the operator has given them lines that are no quorum. A reconfig must never make such lines.
    */
   private isBirthExcused({ replication }: Member): boolean {
-    const sids = replication.core.promises.founders.map(({ sid }) => sid);
-    const founders = this.world.all.filter(({ sid, host }) => sids.includes(sid) && this.world.member(host));
+    const disks = replication.core.promises.founders;
+    const sids = disks.map(({ sid }) => sid);
+    const founders = this.world.all.filter(({ host }) =>
+      disks.some(({ nonce }) => nonce === this.world.process(host).diskNonce),
+    );
     const isPermitted = ({ host, isMistaken }: Machine) =>
-      this.mayBootstrap || isMistaken || this.world.member(host)?.base.options.ensemble?.vouched === true;
+      this.mayBootstrap || isMistaken || this.vouched.has(this.world.process(host).diskNonce);
     if (founders.some(isPermitted)) return true;
-    if (founders.every(({ loaded }) => loaded.get("autoJoin") === "true")) return false;
+    if (founders.some(({ loaded }) => loaded.get("autoJoin") === "true")) return false;
     const { voters, files } = this.judged ?? {};
     const isOutgrown = voters?.isQuorum((sid) => sids.includes(sid)) === false && sids.some((sid) => voters.isVoter(sid));
     return !isOutgrown || founders.some(({ sid, loaded }) => files?.get(sid) !== loaded);

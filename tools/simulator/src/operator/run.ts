@@ -26,7 +26,7 @@ function habitsOf(seed: number): Habits {
   const chance = stream(seed, "habits");
   // The servers map 0 and ids above 255 to internal ones.
   const firstId = chance.one([1, 0, 0, 11, 1001]);
-  return { firstId, hasLogDirectory: chance.happens(0.5), isBeginner: chance.happens(0.1) };
+  return { firstId, hasLogDirectory: chance.happens(0.5), isBeginner: seed % 10 === 5 };
 }
 
 function* operate(world: Machines): Story {
