@@ -14,7 +14,7 @@ import { textOf } from "./time-slices.ts";
 
 const ENSEMBLE =
   "The servers of an ensemble hold the same log, so the data of one cannot be replaced while the others run. Stop all of them. Make a new " +
-  "data directory for server 1: rookery restore BACKUP --data-dir NEW --myid 1, or rookery import for a snapshot of ZooKeeper's. Give each " +
+  "data directory for server 1: rookery restore BACKUP --replace --data-dir NEW --myid 1, or rookery import for a snapshot of ZooKeeper's. Give each " +
   "other server a new directory with its myid and an empty file named initialize. Then start all of them";
 
 /**

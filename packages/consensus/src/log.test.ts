@@ -169,7 +169,9 @@ describe("the log in memory (§5.2)", () => {
     log.append(ten[4] as Entry);
     expect(log.positionAt(5)).toMatchObject({ index: 5, counter: 4, chain: (ten[4] as Entry).chain });
     expect(log.positionAt(4)).toMatchObject({ chain: (ten[3] as Entry).chain });
-    expect(log.positionAt(2)).toEqual({ index: 2, epoch: 1, counter: 1, chain: 0 });
+    expect(log.positionAt(3)).toEqual({ index: 3, epoch: 1, counter: 2, chain: 0 });
+    // The row's mark is the chain of this one.
+    expect(log.positionAt(2)).toMatchObject({ counter: 1, chain: (ten[1] as Entry).chain });
     expect(log.positionAt(6)).toBeUndefined();
   });
 

@@ -14,7 +14,7 @@ import {
 const { run, start } = useRookery();
 
 describe("an ensemble that grows beyond its server lines", { timeout: 300_000 }, () => {
-  it("a bootstrapped ensemble stops a second one, which stays stopped until its operator chooses it", async () => {
+  it("autoJoin needs a permit, and the ensemble of a false one is refused and reported", async () => {
     const base = await freePorts();
     const admin = `127.0.0.1:${base + 10}`;
     const line = (sid: number) =>
@@ -22,7 +22,7 @@ describe("an ensemble that grows beyond its server lines", { timeout: 300_000 },
     const shared = ["--auto-join", "--standalone-enabled=false", ELECTION_TIMEOUT, line(1)];
     const first = (directory: string) => [...shared, "--myid=1", `--data-dir=${directory}`];
 
-    const one = await start(...first("older"), "--db-autocreate=false", { ROOKERY_ADMIN_SERVER_PORT: `${base + 10}` });
+    const one = await start(...first("older"), { ROOKERY_ADMIN_SERVER_PORT: `${base + 10}` });
     expect(run("bootstrap", "--timeout=1", admin, `127.0.0.1:${base + 11}`)).toMatchObject({
       code: 1,
       problem: expect.stringContaining(`127.0.0.1:${base + 11} (ECONNREFUSED)`),
@@ -42,21 +42,15 @@ describe("an ensemble that grows beyond its server lines", { timeout: 300_000 },
     for (const { child } of later) child.kill("SIGSTOP");
     one.child.kill("SIGKILL");
     await one.ended;
-    const younger = await start(...first("younger"));
+    const younger = await start(...first("younger"), { ROOKERY_ADMIN_SERVER_PORT: `${base + 10}` });
+    expect(await ask(younger.port, "well")).toContain("autoJoin is set");
+    const [, own] = /Its cluster id is (\w{16})/.exec(run("bootstrap", admin).out) ?? [];
     await reaches(younger, "leader");
     await createZnode(younger.port, "/kept", "yes");
     for (const { child } of later) child.kill("SIGCONT");
-    expect(await younger.ended).toMatchObject({ code: 1 });
-    const [, own] = /This server belongs to ensemble (\w{16})/.exec(younger.problems()) ?? [];
-    expect(younger.problems()).toContain(`start with clusterId=${older}`);
-    expect(run("serve", ...first("younger"))).toMatchObject({
-      code: 1,
-      problem: expect.stringContaining("Two ensembles have met"),
-    });
-
-    const chosen = await start(...first("younger"), `--cluster-id=${own}`);
-    await reaches(chosen, "leader");
-    expect(await readZnode(chosen.port, "/kept")).toBe("yes");
+    const reported = `The line of server 1 leads to ensemble ${own}`;
+    await expect.poll(() => ask(later[0]?.port ?? 0, "srvr"), { timeout: 60_000 }).toContain(reported);
+    expect(await readZnode(younger.port, "/kept")).toBe("yes");
     expect(run("serve", ...first("older"), `--cluster-id=${own}`)).toMatchObject({
       code: 3,
       problem: expect.stringContaining(`belongs to ensemble ${older}, and clusterId is ${own}`),

@@ -62,7 +62,11 @@ export interface SetData {
 function transaction(message: rookery.Transaction.$Shape): void {
   if (message.format != null) {
     const before = written();
-    const { number, fromMs } = message.format;
+    const { number, fromMs, leaseMs } = message.format;
+    if (leaseMs != null && leaseMs !== 0) {
+      uint32(leaseMs);
+      tag(3, VARINT);
+    }
     if (fromMs != null && (fromMs.low | fromMs.high) !== 0) {
       uint64(fromMs.low, fromMs.high);
       tag(2, VARINT);

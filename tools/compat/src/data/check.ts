@@ -76,18 +76,18 @@ const KINDS: Record<Kind, (opened: Opened, ids: readonly number[]) => Promise<vo
     const { context } = opened;
     const { zxid = "", count } = opened.archive.until ?? {};
     await context.output(["verify", "backups/"]);
-    await context.output(["restore", "backups/", "--data-dir", "earlier", "--to-zxid", zxid]);
+    await context.output(["restore", "backups/", "--clone", "--data-dir", "earlier", "--to-zxid", zxid]);
     const paths = await pathsIn(opened, "earlier");
     if (paths.length !== count || !paths.includes("/later") || paths.includes("/last"))
       context.report(`restored up to ${zxid}, it has ${paths.length} znodes, and had ${count}`);
-    await context.output(["restore", "backups/", "--data-dir", "1"]);
+    await context.output(["restore", "backups/", "--clone", "--data-dir", "1"]);
     await standalone(opened, "stop");
   },
 
   async encrypted(opened) {
     const key = ["--identity", `${opened.archive.base}.key`];
     await opened.context.output(["verify", "backups/", ...key]);
-    await opened.context.output(["restore", "backups/", "--data-dir", "1", ...key]);
+    await opened.context.output(["restore", "backups/", "--clone", "--data-dir", "1", ...key]);
     await standalone(opened, "stop");
   },
 
@@ -99,7 +99,7 @@ const KINDS: Record<Kind, (opened: Opened, ids: readonly number[]) => Promise<vo
     for (const id of ensembles) {
       if (!stdout.includes(id)) context.report(`verify does not name the ensemble ${id}`);
     }
-    if ((await context.run(["restore", "backups/", "--data-dir", "any"])).status !== 1)
+    if ((await context.run(["restore", "backups/", "--clone", "--data-dir", "any"])).status !== 1)
       context.report("restore is not refused, although the directory has backups of two ensembles");
     for (const [at, [name, flags]] of Object.entries(moments).entries()) {
       context.step = name;

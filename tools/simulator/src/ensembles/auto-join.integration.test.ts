@@ -17,10 +17,10 @@ import { AUTO_LEAVE_MS } from "./world.ts";
 describe("servers that came by autoJoin", () => {
   // kills mutation: leave-late, lines-stay, leftovers-stop-nobody
   it.each(
-    withSeeds([false, true].flatMap((needsPermit) => [true, false].map((autoJoin) => ({ needsPermit, autoJoin })))),
+    withSeeds([true, false, true, false].map((autoJoin) => ({ autoJoin }))),
   )(
     "leave by autoLeave, return with or without their disks, and stop no later ensemble: %j",
-    ({ seed, needsPermit, autoJoin }) =>
+    ({ seed, autoJoin }) =>
       simulate(seed, function* (world) {
         const { chance } = world;
         const { id, initial, later, all } = yield* grown(world, [3, 5]);

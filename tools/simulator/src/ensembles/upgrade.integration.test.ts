@@ -82,10 +82,11 @@ class Upgrade {
   *waits(host: number): Story {
     const { world } = this;
     yield* world.wait(WATCH_MS);
-    const [remedy] = world.member(host)?.leaderless.diagnosis.remedies ?? [];
     world.check("I24", world.serves(host) && `host ${host} serves`);
     world.check("I24", this.isMixed(host) && `host ${host} is still connected to the previous release`);
-    world.check("L9", remedy?.action !== "finishUpgrade" && `host ${host} advises ${remedy?.action}`);
+    // An empty server first stays away if a peer still had a connection to its earlier process.
+    const action = () => world.member(host)?.leaderless.diagnosis.remedies[0]?.action;
+    yield* world.until("L9", `host ${host} advises the upgrade`, SETTLE_MS, () => action() === "finishUpgrade");
   }
 
   *finished(): Story {

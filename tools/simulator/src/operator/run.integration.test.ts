@@ -12,7 +12,7 @@ const RUN_MS = 300_000;
 describe("a random operator", { timeout: RUN_MS }, () => {
   it("keeps the later of two recoveries by following the remedies, and stops neither", async () => {
     const world = new Machines(1, undefined);
-    const { violation, counts } = await runStory(world, function* () {
+    const { violation } = await runStory(world, function* () {
       yield* bootstrap(world, 3);
       const [first, second, third] = world.production as [Machine, Machine, Machine];
       for (const { host } of world.production) world.process(host).crash("is stopped");
@@ -21,7 +21,7 @@ describe("a random operator", { timeout: RUN_MS }, () => {
       yield* rebuild(world, second, []);
       yield* followRemedies(world);
     });
-    expect([violation, counts.superseded]).toEqual([undefined, 0]);
+    expect(violation).toBeUndefined();
     expect([1, 2, 3].filter((host) => world.has(host, ["/first"]))).toEqual([1, 2, 3]);
   });
 

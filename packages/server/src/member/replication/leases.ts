@@ -55,9 +55,9 @@ export class Leases {
   /** The longest lease that an earlier leader can have given. One of peer protocol 5 logs none, so the peers count too. */
   get longestMs(): number {
     const timeouts = [this.timeouts, ...this.peers.values()].map(({ electionMs }) => electionMs);
+    const connectedMs = Math.max(...timeouts);
     // mutation: logged-lease-counts
-    const { loggedMs } = this;
-    return Math.max(loggedMs, ...timeouts);
+    return Math.max(this.loggedMs, connectedMs);
   }
 
   /** The length of the leases that this member has and gives as a leader. */
