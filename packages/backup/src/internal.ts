@@ -23,7 +23,7 @@ export { verifyDirectory } from "./directory/verify-directory.ts";
 export { readBlocks } from "./format.ts";
 export { installTree, replaceTree } from "./import.ts";
 export { firstEpoch } from "./incarnation.ts";
+export { isSuccessor } from "./lineage.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked } from "./restore.ts";
 export { memoryStore } from "./store/memory-store.ts";
-export { isSuccessor } from "./lineage.ts";

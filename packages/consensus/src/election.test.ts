@@ -370,24 +370,27 @@ describe("§6.1 elections do not disturb who works", () => {
 
 describe("links that are cut for some", () => {
   // kills mutation: candidate-may-not-know, winner-announces
-  it.each([1, 2, 3, 4])("E3 four of five elect soon, whichever links are cut, with server %i 500 ms away", (distant) => {
-    const pairs = [[1, 2], [1, 3], [1, 4], [2, 3], [2, 4], [3, 4]] as const; // biome-ignore format: pairs
-    for (let choice = 0; choice < 2 ** pairs.length; choice++) {
-      const severed = pairs.filter((_, at) => (choice >> at) % 2 === 1);
-      const reachesQuorum = (sid: number) => severed.filter(([a, b]) => a === sid || b === sid).length < 2;
-      if (![1, 2, 3, 4].some(reachesQuorum)) continue;
-      const distantMs: Record<number, number> = {};
-      const cluster = new Cluster({ members: ensembleOf(5), distantMs });
-      cluster.start();
-      expect(cluster.elect()).toBe(5);
-      cluster.advance(100);
-      distantMs[distant] = 500;
-      for (const [a, b] of severed) cluster.sever([a], [b]);
-      cluster.crash(5);
-      cluster.advance(5000);
-      expect(cluster.leader, `without the links ${severed.join(" ")}`).not.toBe(0);
-    }
-  });
+  it.each([1, 2, 3, 4])(
+    "E3 four of five elect soon, whichever links are cut, with server %i 500 ms away",
+    (distant) => {
+      const pairs = [[1, 2], [1, 3], [1, 4], [2, 3], [2, 4], [3, 4]] as const; // biome-ignore format: pairs
+      for (let choice = 0; choice < 2 ** pairs.length; choice++) {
+        const severed = pairs.filter((_, at) => (choice >> at) % 2 === 1);
+        const reachesQuorum = (sid: number) => severed.filter(([a, b]) => a === sid || b === sid).length < 2;
+        if (![1, 2, 3, 4].some(reachesQuorum)) continue;
+        const distantMs: Record<number, number> = {};
+        const cluster = new Cluster({ members: ensembleOf(5), distantMs });
+        cluster.start();
+        expect(cluster.elect()).toBe(5);
+        cluster.advance(100);
+        distantMs[distant] = 500;
+        for (const [a, b] of severed) cluster.sever([a], [b]);
+        cluster.crash(5);
+        cluster.advance(5000);
+        expect(cluster.leader, `without the links ${severed.join(" ")}`).not.toBe(0);
+      }
+    },
+  );
 
   it("E3 a voter that cannot hear the best candidate does not restart the round of the others", () => {
     const cluster = new Cluster({ members: ensembleOf(5), latencyMs: 5 });

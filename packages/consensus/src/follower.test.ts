@@ -232,17 +232,28 @@ describe("a follower's log", () => {
     }
     const next = history({ epoch: 1, leader: 3, writes: 3 }, { epoch: 2, leader: 2, writes: 9 });
     const snapshot = () => lone.core.install(lone.now, 2, positionOf(next[11] as Entry), rowsOf(next));
-    const hears = (prev: Entry, ...entries: Entry[]) => () => lone.hear(2, append(3, prev, entries));
+    const hears =
+      (prev: Entry, ...entries: Entry[]) =>
+      () =>
+        lone.hear(2, append(3, prev, entries));
 
     // kills mutation: commit-hint-counts, snapshot-lacks-committed, marks-differ, same-zxid-other-chain, chain-continues
     it.each([
       ["an entry in place of an applied one", { log: longer, applied: 5 }, hears(at(4), at(5), at(6))],
-      ["an entry in place of one that was committed before a crash", { log: longer, commitHint: 5 }, hears(at(4), at(5))],
+      [
+        "an entry in place of one that was committed before a crash",
+        { log: longer, commitHint: 5 },
+        hears(at(4), at(5)),
+      ],
       ["a snapshot without a committed entry", { log: longer, applied: 5 }, snapshot],
       ["a snapshot with other entries in the same epoch", { log: twin, applied: 6 }, snapshot],
       ["another predecessor under the same zxid", { log: twin }, hears(at(7))],
       ["another entry under the same zxid", { log: twin }, hears(at(5), at(6))],
-      ["an entry that continues another log", { log: twin }, hears({ ...at(7), chain: UNKNOWN_CHAIN }, next[7] as Entry)],
+      [
+        "an entry that continues another log",
+        { log: twin },
+        hears({ ...at(7), chain: UNKNOWN_CHAIN }, next[7] as Entry),
+      ],
     ])("is left when it sends %s, and is ignored until it connects again", (_, options, act) => {
       lone = new Lone({ sid: 1, ...options });
       lone.led(2, 3, at(6));

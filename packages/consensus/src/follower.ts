@@ -6,7 +6,17 @@ import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
 import { broken, invariant } from "./invariants.ts";
 import type { Roster } from "./roster.ts";
-import type { Append, AppendAck, ConfigurationRow, Entry, EpochRow, Heartbeat, NewEpoch, Notify, Position } from "./types.ts";
+import type {
+  Append,
+  AppendAck,
+  ConfigurationRow,
+  Entry,
+  EpochRow,
+  Heartbeat,
+  NewEpoch,
+  Notify,
+  Position,
+} from "./types.ts";
 import { UNKNOWN_CHAIN } from "./types.ts";
 import { compareZxid, nameOf, sameZxid } from "./zxid.ts";
 

@@ -12,8 +12,8 @@ import { type Client, connect } from "@rookery/client";
 import { STATE_TABLES } from "@rookery/server";
 import { DEFAULT_OPTIONS, Member, type Runtime, SILENT } from "@rookery/server/internal";
 import { Clock, timersOn } from "@rookery/stage";
-import { openMemoryEngine } from "@rookery/storage";
 import { type Stream, stream } from "@rookery/stage/chance";
+import { openMemoryEngine } from "@rookery/storage";
 import { onTestFinished } from "vitest";
 
 interface Limits {

@@ -274,6 +274,7 @@ export class Cluster {
   static async start(settings: ClusterOptions = {}): Promise<Cluster> {
     const cluster = new Cluster(settings);
     for (const sid of cluster.sids) await cluster.restart(sid);
+    if (settings.options?.autoJoin === true) for (const sid of cluster.sids) cluster.member(sid).identity?.permit();
     await cluster.untilAllServe();
     return cluster;
   }

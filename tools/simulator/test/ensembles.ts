@@ -30,7 +30,12 @@ export function withSeeds<const Case extends object>(cases: readonly Case[]): (C
 }
 
 /** Runs the steps in simulated time, and expects that they break no rule. */
-export async function simulate(seed: number, steps: (world: World) => Story, plan?: Partial<ProcessPlan>, electionMsMax?: number): Promise<void> {
+export async function simulate(
+  seed: number,
+  steps: (world: World) => Story,
+  plan?: Partial<ProcessPlan>,
+  electionMsMax?: number,
+): Promise<void> {
   const { violation, counts } = await runStory(new World(seed, undefined, plan, electionMsMax), steps);
   expect(violation).toBeUndefined();
   expect(counts.writes).toBeGreaterThan(0);

@@ -2,6 +2,8 @@
  * An ensemble that grows from one server to five and back under load, while it loses one disk after the other. No
  * operator intervenes: the servers join by themselves, and a server whose disk was wiped is only restarted.
  */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OpCode } from "@rookery/protocol/client";
 import { type Stream, stream } from "@rookery/stage/chance";
@@ -73,6 +75,7 @@ export async function growAndShrink({ target, directory, seed, rate }: GrowthOpt
   });
   try {
     ensemble.setLines(1, [1]);
+    writeFileSync(join(ensemble.members[0]?.dataDirectory ?? "", "initialize"), "");
     ensemble.start(1);
     await recovered(ensemble, seed);
     await makeDirectories(ensemble, seed);

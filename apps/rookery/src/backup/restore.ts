@@ -103,7 +103,10 @@ async function askReplaced(engine: StorageEngine, { source }: Restored, request:
 function effectOf({ source }: Restored, { isClone, replaces }: RestoreOptions): string {
   const ensemble = `ensemble ${source?.clusterId}`;
   if (isClone === true) return `This is a clone: ${ensemble} is not affected.`;
-  const effect = replaces === true ? `This replaces ${ensemble}: its servers stop when they meet the restored one.` : `This is a backup of a single server, of ${ensemble}.`;
+  const effect =
+    replaces === true
+      ? `This replaces ${ensemble}: its servers stop when they meet the restored one.`
+      : `This is a backup of a single server, of ${ensemble}.`;
   return (
     `${effect}\nIts writes after the restored zxid (${timeText(source?.untilMs ?? 0)}) are lost. ` +
     'To keep them, do not start this data while that ensemble serves, and prefer "rookery recover" on a server that has them.'

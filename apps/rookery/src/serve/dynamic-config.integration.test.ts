@@ -2,7 +2,7 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { expect, it } from "vitest";
-import { freePorts, useRookery } from "../../test/processes.ts";
+import { ask, freePorts, useRookery } from "../../test/processes.ts";
 
 const at = useRookery();
 
@@ -33,4 +33,24 @@ it("a reconfig is written to the files, and the server starts from them", { time
   await at.start("--config=zoo.cfg");
   await using again = await connect(`127.0.0.1:${base}`);
   expect(await again.exists("/kept")).toBeDefined();
+});
+
+it.each([
+  { source: "its file", isRefused: false },
+  { source: "a flag", isRefused: true },
+])("one server whose line is in $source grows only if its next start has the new lines", async ({ isRefused }) => {
+  const base = await freePorts();
+  const line = (sid: number) => `${sid}=127.0.0.1:${base + sid}:${base + 2 + sid};127.0.0.1:${base + 4 + sid}`;
+  const settings = "reconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\n";
+  writeFileSync(join(at.directory, "one.cfg"), isRefused ? settings : `${settings}server.${line(1)}\n`);
+  writeFileSync(join(at.directory, "two.cfg"), `${settings}server.${line(1)}\nserver.${line(2)}\n`);
+  const flags = isRefused ? [`--server=${line(1)}`] : [];
+  const first = await at.start("--config=one.cfg", "--myid=1", "--data-dir=one", ...flags);
+  await using zk = await connect(`127.0.0.1:${base + 5}`);
+  await at.start("--config=two.cfg", "--myid=2", "--data-dir=two");
+  await expect.poll(() => ask(base + 6, "srvr")).toContain("Mode: observer");
+  const growing = zk.reconfigure({ joining: `server.${line(2)}` });
+  if (!isRefused) return void (await growing);
+  await expect(growing).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  await expect.poll(() => first.problems()).toMatch(/server 1 would bootstrap a second ensemble.*db\.autocreate=false/);
 });

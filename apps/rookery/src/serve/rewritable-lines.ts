@@ -8,7 +8,10 @@ import { type EnsembleOptions, idOf, staticTextOf } from "@rookery/config/intern
  * Makes the change of `dynamic-config-writer.ts` in memory. Lines from flags or from the environment outlast it.
  * @param sources - Undefined if this server writes no reconfig into its files.
  */
-export function canRewriteLines({ members }: Pick<EnsembleOptions, "members">, sources: ConfigurationInput | undefined): boolean {
+export function canRewriteLines(
+  { members }: Pick<EnsembleOptions, "members">,
+  sources: ConfigurationInput | undefined,
+): boolean {
   const file = sources?.file;
   if (sources === undefined || file === undefined || ![file.path, dirname(file.path)].every(isWritable)) return false;
   const lines = members.map((one) => `server.${idOf(one)}=${one.sid}.invalid:1:2:${one.role}\n`);

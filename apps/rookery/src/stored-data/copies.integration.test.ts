@@ -368,19 +368,24 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       const file = join(testDirectory(), "full.backup");
       await expect(backUp(at("crashed-follower"), file)).rejects.toThrow("No leader confirmed");
       const engine = openMemoryEngine({ tables: STATE_TABLES });
-      await restoreInto(engine, [partAt(file)]);
+      await restoreInto(engine, [partAt(file)], {}, undefined, undefined, { isClone: true });
       expect(await pathsOf(contentsOfState(engine.state.snapshot()))).toEqual(expect.arrayContaining(ALL));
     });
 
-    it.each([{ replaces: true }, {}])(
-      "restore of an older backup with %o needs a flag for the loss",
-      async (intent) => {
-        const work = testDirectory();
-        const restoring = (accepted: Accepted) => restored(at("earlier/"), work, { intent, sid: 3, accepted });
-        await expectOutcome(restoring({}), work, new RegExp(`Server ${follower} has newer writes`));
-        expect(await restoring(ALONE)).toContain("/");
-      },
-    );
+    it("restore of an older backup as a replacement needs a flag for the loss", async () => {
+      const work = testDirectory();
+      const intent = { replaces: true };
+      const restoring = (accepted: Accepted) => restored(at("earlier/"), work, { intent, sid: 3, accepted });
+      await expectOutcome(restoring({}), work, new RegExp(`Server ${follower} has newer writes`));
+      expect(await restoring(ALONE)).toContain("/");
+    });
+
+    // kills mutation: restore-needs-intent
+    it("restore of an ensemble's backup must say whether it replaces that ensemble", async () => {
+      const work = testDirectory();
+      const restoring = restored(at("earlier/"), work, { intent: {}, sid: 3, accepted: ALONE });
+      await expectOutcome(restoring, work, /With --replace .* stop .* With --clone .* goes on/);
+    });
 
     it("restore under the id of that server fails", async () => {
       const work = testDirectory();

@@ -1,10 +1,9 @@
 /** Asks the other servers of an ensemble whether they have writes that a copy would lack or discard. */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { zxidText } from "@rookery/backup/internal";
+import { isSuccessor, zxidText } from "@rookery/backup/internal";
 import { type ConfigurationInput, configure } from "@rookery/config";
 import { type EnsembleOptions, idOf } from "@rookery/config/internal";
-import { isSuccessor } from "@rookery/backup/internal";
 import { askPeers, lineageIn, publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { sourcesOf } from "../read-settings.ts";

@@ -83,7 +83,7 @@ describe("the catalog of a backup directory", () => {
     ]);
   });
 
-  // kills mutation: restore-follows-lineage
+  // kills mutation: restore-follows-lineage, clone-replaces-nobody
   it.each([
     ["bootstrapped", undefined],
     ["cloned", { ...RESTORED.lineage, isClone: true }],

@@ -7,10 +7,10 @@
  * positions, which a restore verifies by the hash chain. The one exception is the tail of a full backup (`tails.ts`).
  */
 import type { Lineage } from "@rookery/protocol/peer";
-import { isSuccessor } from "../lineage.ts";
 import type { LogPosition } from "@rookery/storage";
 import { BackupError } from "@rookery/zookeeper-files";
 import { zxidOf, zxidText } from "@rookery/zookeeper-files/internal";
+import { isSuccessor } from "../lineage.ts";
 import { isAfter } from "../positions.ts";
 import type { Until } from "../restore.ts";
 import type { Backup } from "./facts.ts";

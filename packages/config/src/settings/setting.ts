@@ -38,7 +38,9 @@ export type Group =
   | "Takeover"
   | "Operation";
 
-export type EnsembleDefaults = Required<Omit<EnsembleOptions, "sid" | "members" | "vouched" | "rewritesLines" | "tls" | "sasl">>;
+export type EnsembleDefaults = Required<
+  Omit<EnsembleOptions, "sid" | "members" | "vouched" | "rewritesLines" | "tls" | "sasl">
+>;
 
 /** Options that are made from several settings and files, in `jaas.ts` and `providers.ts`. */
 type Composed = "sasl" | "authenticationProviders" | "x509Acls";

@@ -411,7 +411,7 @@ function referenceOf(message: WireMessage): peer.Envelope.$Shape {
     case "appendAck": {
       const { epoch, durable, applied, sentAt, readSeq, reject, unfit, full, guest, commitsLocally } = message;
       const epochs = reject?.epochs.map(({ epoch, leader, startIndex, mark }) => ({
- ...(mark && { mark }),
+        ...(mark && { mark }),
         epoch,
         leader,
         startIndex: n(startIndex),

@@ -233,7 +233,9 @@ describe("the advice", () => {
         { action: "discard", kept: other, loss: { clusterId: "source" } },
       ]);
       expect(textOf(advice)).toMatch(/zxid 0x6400000003, made until 2030-01-02T03:00:00.000Z[^.]*"rookery backup"/);
-      expect(textOf(advice).match(/data directory and dataLogDir \(if set\), and start them with clusterId=/g)).toHaveLength(2);
+      expect(
+        textOf(advice).match(/data directory and dataLogDir \(if set\), and start them with clusterId=/g),
+      ).toHaveLength(2);
     },
   );
 
@@ -255,7 +257,9 @@ describe("the advice", () => {
   });
 
   it("asks for a vote for restored data on an observer", () => {
-    expect(actionsOf(adviceOf(stuck("restored", 4, { last: { index: 9, epoch: 5, counter: 9 } })))).toEqual(["promote"]);
+    expect(actionsOf(adviceOf(stuck("restored", 4, { last: { index: 9, epoch: 5, counter: 9 } })))).toEqual([
+      "promote",
+    ]);
   });
 
   it("tells an empty server with autoJoin how to begin an ensemble", () => {

@@ -34,7 +34,10 @@ function whyAlone({ hellos, linked }: State, view: View): Diagnosis | undefined 
   // An operator can vouch only for an empty disk, and so not for that of a former guest or observer.
   if (addedVoters(view).some((sid) => linked.has(sid) && hellos.get(sid)?.writes !== undefined)) return undefined;
   const idsOf = (sids: readonly number[]) =>
-    idsIn(view, addedVoters(view).filter((sid) => sids.includes(sid)));
+    idsIn(
+      view,
+      addedVoters(view).filter((sid) => sids.includes(sid)),
+    );
   const servers = idsOf([...view.missing, ...view.voteless]);
   if (servers.length === 0) return undefined;
   const missing = idsOf(view.missing);

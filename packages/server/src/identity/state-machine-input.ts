@@ -4,8 +4,10 @@ import { checksumOf } from "@rookery/storage/internal";
 import { sidOf } from "../ensemble/members.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 
-export type Settings = Pick<EnsembleOptions, "sid" | "members" | "clusterId" | "autocreate" | "vouched" | "rewritesLines"> &
-  { readonly autoJoin?: boolean | undefined };
+export type Settings = Pick<
+  EnsembleOptions,
+  "sid" | "members" | "clusterId" | "autocreate" | "vouched" | "rewritesLines"
+> & { readonly autoJoin?: boolean | undefined };
 
 export interface View {
   readonly settings: Settings;

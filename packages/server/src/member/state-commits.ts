@@ -84,9 +84,9 @@ export class StateCommits {
 
   /** Makes the member's last commit. Without it, the next start replays a little more of the log. */
   async finish(): Promise<void> {
-    const { tree, engine, failure } = this.base;
+    const { tree, failure } = this.base;
     if (failure !== undefined || this.isSuspended) return;
-    if (tree.busy || tree.applied.index === engine.state.applied.index || !this.logHasApplied()) return;
+    if (tree.busy || this.isStored(tree.applied.index) || !this.logHasApplied()) return;
     this.commitState();
     await this.committing;
   }
@@ -98,7 +98,7 @@ export class StateCommits {
    */
   async commitNow(waitsForSpace = true): Promise<void> {
     const { index } = this.base.tree.applied;
-    while (this.base.engine.state.applied.index < index) {
+    while (!this.isStored(index)) {
       if (!this.mayCommit) return;
       const isIdle = this.committing === undefined && !this.base.tree.busy;
       if (isIdle && (this.commitAwaitingSpace === undefined || !waitsForSpace) && this.logHasApplied())
@@ -154,7 +154,7 @@ export class StateCommits {
     const { tree, bounds, engine, turn } = this.base;
     if (this.committing !== undefined) this.pace();
     if (this.committing !== undefined || tree.busy || !this.mayCommit) return;
-    if (tree.applied.index === engine.state.applied.index) {
+    if (this.isStored(tree.applied.index)) {
       this.dirtySinceMs = -1;
       return;
     }
@@ -207,6 +207,12 @@ export class StateCommits {
    */
   private logHasApplied(): boolean {
     return this.base.tree.applied.index <= this.base.engine.log.last.index;
+  }
+
+  /** Whether the state has this entry, and does not say that the disk is filling when it has caught up. */
+  private isStored(index: number): boolean {
+    const { tree, engine, isFilling } = this.base;
+    return engine.state.applied.index >= index && (isFilling || !tree.isFilling);
   }
 
   private commitState(): void {

@@ -115,8 +115,7 @@ export class Admission {
    */
   onRefused(code: Refusal["code"], hello: Caller | undefined, dialledSid: number | undefined): void {
     // mutation: leftover-calls
-    if (hello !== undefined && dialledSid !== undefined)
-      this.checkEnsemble({ ...hello, dialledSid });
+    if (hello !== undefined && dialledSid !== undefined) this.checkEnsemble({ ...hello, dialledSid });
     if (code !== "duplicate") return;
     this.guard?.onDuplicate?.();
     // mutation: duplicate-waits

@@ -8,9 +8,9 @@ import { encodePeerMessage, type Hello, type LeaderAddresses, type PeerMessage }
 import {
   type EnsembleGuard,
   NO_HANDLERS,
-  type Replacement,
   type PeerHandlers,
   type PeerNetwork,
+  type Replacement,
 } from "../ensemble/peer-network-interface.ts";
 import type { VoterState } from "../ensemble/tolerance.ts";
 import type { FailedAttempt } from "../ensemble/unreachable.ts";

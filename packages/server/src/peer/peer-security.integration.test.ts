@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import type { Contact } from "../identity/state.ts";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { type Credential, createAuthority, toPem } from "@rookery/credentials";
@@ -8,6 +7,7 @@ import { TestCertificates, validity } from "../../test/certificates.ts";
 import { authority, forge, purpose } from "../../test/forge.ts";
 import { freePorts, HASTY, member, PATIENCE_MS, runtimeOf, type Station, station } from "../../test/stations.ts";
 import type { PeerIdentity } from "../ensemble/peer-network-interface.ts";
+import type { Contact } from "../identity/state.ts";
 import { SILENT } from "../logger.ts";
 import type { EnsembleMember } from "../options.ts";
 import { TlsIdentity } from "../secure/key-store-reloader.ts";

@@ -84,7 +84,9 @@ export class Meta {
     this.epochMembers = new Kept<Uint8Array>(copyOf(EPOCH_MEMBERS_KEY), rowAt(EPOCH_MEMBERS_KEY));
     this.marks = new Kept<Uint8Array>(copyOf(MARKS_KEY), rowAt(MARKS_KEY));
     const lease = copyOf(LEASE_KEY);
-    this.leaseMs = new Kept<number>(lease && Number(Buffer.from(lease)), (ms) => rowAt(LEASE_KEY)(Buffer.from(`${ms}`)));
+    this.leaseMs = new Kept<number>(lease && Number(Buffer.from(lease)), (ms) =>
+      rowAt(LEASE_KEY)(Buffer.from(`${ms}`)),
+    );
     this.isFilling = new Kept<boolean, never>(copyOf(FILLING_KEY) !== undefined, (isSet) =>
       rowAt(FILLING_KEY)(isSet ? Uint8Array.of(1) : undefined),
     );
@@ -94,7 +96,16 @@ export class Meta {
   /** The rows for a commit: the header, and whatever has been set since the last one. */
   take(header: Header): StateChange[] {
     const format = this.members.value === undefined ? FORMAT_WITHOUT_MEMBERS : TREE_FORMAT;
-    const kept = [this.consensus, this.members, this.format, this.epochMembers, this.marks, this.leaseMs, this.isFilling, this.unconfirmedRoot];
+    const kept = [
+      this.consensus,
+      this.members,
+      this.format,
+      this.epochMembers,
+      this.marks,
+      this.leaseMs,
+      this.isFilling,
+      this.unconfirmedRoot,
+    ];
     return [headerRow(format, header), ...kept.flatMap((each) => each.take())];
   }
 }

@@ -120,7 +120,10 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
     failure: type === "failure" ? change.code : type === "format" ? 0 : null,
     createSession: type === "createSession" ? change : null,
     closeSession: type === "closeSession" ? { paths: [...change.paths] } : null,
-    format: type === "format" ? { number: change.format, fromMs: longOfNumber(change.fromMs ?? 0), leaseMs: change.leaseMs ?? 0 } : null,
+    format:
+      type === "format"
+        ? { number: change.format, fromMs: longOfNumber(change.fromMs ?? 0), leaseMs: change.leaseMs ?? 0 }
+        : null,
     multi: type === "multi" ? { operations: change.operations.map(operationMessage) } : null,
   } satisfies Record<"session" | "xid" | "timeMs" | typeof type, unknown>;
   // The type checker cannot see that only one of the changes is there.

@@ -15,10 +15,8 @@ import {
 import { AUTO_LEAVE_MS } from "./world.ts";
 
 describe("servers that came by autoJoin", () => {
-  // kills mutation: leave-late, lines-stay, leftovers-stop-nobody
-  it.each(
-    withSeeds([true, false, true, false].map((autoJoin) => ({ autoJoin }))),
-  )(
+  // kills mutation: leave-late, lines-stay
+  it.each(withSeeds([true, false, true, false].map((autoJoin) => ({ autoJoin }))))(
     "leave by autoLeave, return with or without their disks, and stop no later ensemble: %j",
     ({ seed, autoJoin }) =>
       simulate(seed, function* (world) {

@@ -105,7 +105,11 @@ describe("a reconfig from one server to three", () => {
         yield* world.until("L2", "the new servers follow", SETTLE_MS, () => [2, 3].every(has(world, "/data")));
         const lines = [1, 2, 3].map((sid) => `server.${sid}=host${sid}:2888:3888;2181`).join();
         const codes: (number | undefined)[] = [];
-        askForMembers(lines, (end) => world.dial(1, end), (code) => codes.push(code));
+        askForMembers(
+          lines,
+          (end) => world.dial(1, end),
+          (code) => codes.push(code),
+        );
         yield* world.until("L6", "the reconfig is answered", SETTLE_MS, () => codes.length > 0);
         world.check("I20", codes[0] !== (autocreate ? ErrorCode.BADARGUMENTS : ErrorCode.OK) && `it gets ${codes}`);
       }),

@@ -47,9 +47,7 @@ describe("an ensemble that meets foreign servers", () => {
   );
 
   // kills mutation: join-own-ensemble
-  it.each(
-    withSeeds([3, 1, 3, 1].map((initialCount) => ({ initialCount }))),
-  )(
+  it.each(withSeeds([3, 1, 3, 1].map((initialCount) => ({ initialCount }))))(
     "keeps an emptied server that a wrong line of another ensemble leads to: %j",
     ({ seed, initialCount }) =>
       simulate(seed, function* (world) {

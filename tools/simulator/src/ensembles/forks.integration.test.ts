@@ -49,7 +49,9 @@ describe("a copy of two disks whose lines still lead to server 1 of production",
         yield* world.until("I25", "server 1 reports the copy", SETTLE_MS, () => why().includes("leads a history"));
         for (const host of COPIES) world.process(host).crash("is stopped");
         for (const host of [2, 3]) world.start(host);
-        yield* world.until("I26", "production has its write", SETTLE_MS, () => SERVERS.every(has(world, "/production")));
+        yield* world.until("I26", "production has its write", SETTLE_MS, () =>
+          SERVERS.every(has(world, "/production")),
+        );
       },
       { logEntriesKept },
     ),

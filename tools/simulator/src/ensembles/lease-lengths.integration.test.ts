@@ -63,7 +63,12 @@ describe("a session whose server is cut off while electionTimeout is changed", (
         cutOff(world, old);
         for (let left = elections; left > 0; left--) {
           for (const host of othersThan(old)) world.start(host, SHORT);
-          yield* world.until("L1", "the others elect", SETTLE_MS, () => leaderAmong(world, othersThan(old)) !== undefined);
+          yield* world.until(
+            "L1",
+            "the others elect",
+            SETTLE_MS,
+            () => leaderAmong(world, othersThan(old)) !== undefined,
+          );
           yield* world.wait(500);
         }
       }),

@@ -11,7 +11,12 @@ import { askOnce } from "../members/operator.ts";
 import { Violation } from "../violation.ts";
 import type { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
-import type { Machines } from "./machines.ts";
+
+type Site = World & {
+  readonly all: readonly Machine[];
+  readonly production: readonly Machine[];
+  readonly leader: Member | undefined;
+};
 
 interface History {
   /** The chain of each applied entry, by index. */
@@ -40,13 +45,15 @@ export class Checker {
   /** The cluster ids whose replacement a command has recorded. No other ensemble may stop. */
   readonly replaced = new Set<string>();
   /** The voters of the newest reconfig, and the files of the servers that its leader was connected to. */
-  private judged: { readonly version: string; readonly voters: Membership; readonly files: ReadonlyMap<number, ConfigFile> } | undefined;
+  private judged:
+    | { readonly version: string; readonly voters: Membership; readonly files: ReadonlyMap<number, ConfigFile> }
+    | undefined;
   /** The disks that have run with a file `initialize`. */
   private readonly vouched = new Set<number>();
   private readonly checkedEpochs = new WeakMap<Member, number>();
   private paths = 0;
 
-  constructor(private readonly world: World & Pick<Machines, "all" | "production" | "leader">) {}
+  constructor(private readonly world: Site) {}
 
   /** The acknowledged writes of production, except those whose loss a command has announced. */
   get expected(): string[] {
@@ -170,7 +177,8 @@ export class Checker {
     if (founders.some(isPermitted)) return true;
     if (founders.some(({ loaded }) => loaded.get("autoJoin") === "true")) return false;
     const { voters, files } = this.judged ?? {};
-    const isOutgrown = voters?.isQuorum((sid) => sids.includes(sid)) === false && sids.some((sid) => voters.isVoter(sid));
+    const isOutgrown =
+      voters?.isQuorum((sid) => sids.includes(sid)) === false && sids.some((sid) => voters.isVoter(sid));
     return !isOutgrown || founders.some(({ sid, loaded }) => files?.get(sid) !== loaded);
   }
 

@@ -14,11 +14,7 @@ export function survivorsAmong(world: Machines, machines: readonly Machine[]): M
   return withData(world, machines, (clusterId) => clusterId === world.checker.clusterId);
 }
 
-function withData(
-  world: Machines,
-  machines: readonly Machine[],
-  isWanted: (clusterId?: string) => boolean,
-): Machine[] {
+function withData(world: Machines, machines: readonly Machine[], isWanted: (clusterId?: string) => boolean): Machine[] {
   const found = machines.flatMap((machine) => {
     const disk = world.process(machine.host).copyDisk();
     const hasData = Math.max(disk.applied.index, Math.min(disk.commitHint, disk.base.index + disk.entries.length)) > 0;

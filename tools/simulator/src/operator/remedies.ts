@@ -235,7 +235,10 @@ function rejoin(world: Machines, machine: Machine, remedy: Extract<Remedy, { act
   const last = disk.entries.at(-1) ?? disk.base;
   const isNamed = (epoch - last.epoch || counter - last.counter) >= 0;
   world.check("I26", !isNamed && `host ${machine.host} advises to discard writes that it does not name`);
-  world.check("I26", survivorsAmong(world, [machine]).length > 0 && `host ${machine.host} advises to discard production`);
+  world.check(
+    "I26",
+    survivorsAmong(world, [machine]).length > 0 && `host ${machine.host} advises to discard production`,
+  );
   world.process(machine.host).crash("is stopped");
   empty(world, machine, remedy);
   return true;

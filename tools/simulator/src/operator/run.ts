@@ -17,7 +17,10 @@ import { followRemedies } from "./remedies.ts";
 const WRITE_MS = 400;
 
 /** Runs a seed to its end or to the first violation. Never rejects. */
-export function runOperator(seed: number, { trace }: { readonly trace?: (line: string) => void } = {}): Promise<EnsemblesResult> {
+export function runOperator(
+  seed: number,
+  { trace }: { readonly trace?: (line: string) => void } = {},
+): Promise<EnsemblesResult> {
   const world = new Machines(seed, trace, habitsOf(seed));
   return runStory(world, () => operate(world));
 }

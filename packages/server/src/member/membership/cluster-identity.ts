@@ -1,7 +1,7 @@
 /** Drives the state machine of cluster identity (`identity/machine.ts`): builds its view, and performs its effects. */
 
-import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
 import type { MemberSpec } from "@rookery/consensus";
+import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
 import { clusterIdOf } from "@rookery/storage/internal";
@@ -12,8 +12,8 @@ import {
   FOREIGN,
   type Introduction,
   NO_CLUSTER,
-  type Replacement,
   type PeerIdentity,
+  type Replacement,
 } from "../../ensemble/peer-network-interface.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import { exists, outgrownBy } from "../../identity/bootstrap.ts";

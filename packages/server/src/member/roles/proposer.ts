@@ -11,13 +11,13 @@ import { type Client, type Proposal, proposalOf, type ServerSession, type Sessio
 import type { InFlight } from "../clients/in-flight-writes.ts";
 import { reportAclTooLarge } from "../clients/limit-errors.ts";
 import type { MemberContext } from "../context.ts";
+import type { ClusterIdentity } from "../membership/cluster-identity.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { Replication } from "../replication/replication.ts";
 import { mayWrite } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { PASSWORD_BYTES } from "../sessions/passwords.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
-import type { ClusterIdentity } from "../membership/cluster-identity.ts";
 import { Reconfigurer, requestIn } from "./reconfigurer.ts";
 import { Sequences } from "./sequence-overflow-monitor.ts";
 import { freesSpace } from "./space-freeing.ts";

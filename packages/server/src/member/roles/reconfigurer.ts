@@ -81,13 +81,13 @@ export class Reconfigurer {
     // would be rejected.
     const rejection = membership.rejectionReason(members);
     if (rejection !== undefined) return refuse(ErrorCode.BADARGUMENTS, rejection);
-    const outgrown = this.identity?.objectionTo(members);
-    // mutation: reconfig-keeps-lines-a-quorum
-    if (outgrown !== undefined) return refuse(ErrorCode.BADARGUMENTS, outgrown);
     const { members: specs } = configurationOf(members);
     const may = replication.mayReconfigure(specs);
     if (may !== "yes") return refuse(...REFUSALS[may]);
     if (!isPermitted()) return ErrorCode.NOAUTH;
+    const outgrown = this.identity?.objectionTo(members);
+    // mutation: reconfig-keeps-lines-a-quorum
+    if (outgrown !== undefined) return refuse(ErrorCode.BADARGUMENTS, outgrown);
     const data = dataOf(members, { sessionHigh, sessionLow, xid: proposal.xid, timeMs }, membership.vacatedBy(members));
     const result = replication.reconfigure({ members: specs, data });
     if (!result.accepted) return refuse(...REFUSALS[result.reason]);

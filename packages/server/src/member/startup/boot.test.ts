@@ -253,7 +253,8 @@ describe("the boot state of the consensus", () => {
       { epoch: 4, leader: 4, startIndex: 3 },
     ];
     const boot = await bootOf(engine, { consensus: writeEpochs(rows) }, LIFE);
-    expect(boot.epochs).toEqual([...rows, { epoch: 9, leader: 9, startIndex: 5 }]);
+    const [marked] = await engine.log.read(4, { entriesMax: 1, bytesMax: 1 });
+    expect(boot.epochs).toEqual([...rows.slice(0, 2), { ...rows[2], mark: marked?.chain }, { epoch: 9, leader: 9, startIndex: 5 }]);
     expect(boot).toMatchObject({
       ...LIFE,
       firstIndex: 1,

@@ -12,7 +12,15 @@ import {
   type MemberSpec,
   timeoutsOf,
 } from "@rookery/consensus";
-import { ENTRY, markedAt, readEpochs, readMembers, rowOf, withEpochMembers, withMarks } from "@rookery/consensus/internal";
+import {
+  ENTRY,
+  markedAt,
+  readEpochs,
+  readMembers,
+  rowOf,
+  withEpochMembers,
+  withMarks,
+} from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { chainOfFinal, checksumOf } from "@rookery/storage/internal";
 import { dataOf } from "../../ensemble/config-entry-payload.ts";

@@ -7,8 +7,8 @@
 import { ENTRY, membersOfEpoch, quorumSystemOf } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { Tree, type Znode } from "@rookery/tree";
-import { needsPermit } from "../../identity/bootstrap.ts";
 import { CONFIG_PATH, decodeTransaction, STAT, sessionIdOf } from "@rookery/tree/internal";
+import { needsPermit } from "../../identity/bootstrap.ts";
 import type { EnsembleOptions, ServerOptions } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { EPOCHS_SKIPPED, recordedMembers } from "./disk-ensemble.ts";
