@@ -29,6 +29,7 @@ describe("an ensemble that has outgrown the lines of a server", () => {
     await cluster.until(() => cluster.member(1).membership.ensemble?.members.length === 2);
     await cluster.advance(1000);
     options.autoJoin = false;
+    cluster.crash(1);
     await cluster.restart(1);
     expect(codes.filter((one) => (one as { code?: string }).code === "BOOTSTRAP_UNGUARDED")).toHaveLength(count);
     const lines = srvr(new Report(cluster.member(1), cluster.runtime)).split("\n");
