@@ -157,7 +157,8 @@ inline propose(l) {
 }
 
 /* V3. Any disk that the last two configurations name may claim an epoch at any time, so safety holds for every way to elect. */
-#define MAY_CLAIM(c) (IS_NAMED(c, TIP(c)) && !IS_NEWCOMER(c) && disk[c].epoch < epochsMax && !(upgrade && isOldRelease))
+#define MAY_CLAIM(c) (IS_NAMED(c, TIP(c)) && (singleEditsMax == 0 || (disk[c].last > 0 && (linesOf[(c) % 3] & BIT(c)))) \
+  && !IS_NEWCOMER(c) && disk[c].epoch < epochsMax && !(upgrade && isOldRelease))
 inline claim(c) {
   stepDown(c);
   disk[c].epoch++; disk[c].role = CANDIDATE; disk[c].promises = disk[c].ids;
@@ -336,9 +337,13 @@ inline endChange(l) {
   printf("%d%c ends the change with entry %d\n", NAME(l), entries)
 }
 
-/* Without a permit, the servers of the lines stay members. Nobody calls one that was removed, so N2 does not hold for it. */
+/*
+ * N2. Without a permit, the servers of the lines stay a majority. Nobody calls one that was removed, so they also stay members unless the loss of a
+ * quorum excuses a second bootstrap.
+ */
+#define KEEPS_LINES(servers) ((IS_MAJORITY(LINES, servers) || outgrowsLines) && (lossExcuses || ((servers) & LINES) == LINES))
 #define MAY_RESIZE(l, servers) (resizes < resizesMax && MAY_CHANGE(l) && servers != SERVERS_OF(TIP(l).voters) \
-  && ((permit && !markers) || isOldRelease || (servers & LINES) == LINES))
+  && ((permit && !markers) || isOldRelease || KEEPS_LINES(servers)))
 inline resize(l, servers) {
   resizes++;
   chosen = TIP(l).voters | (CURRENT_DISKS & ~ALL_IDS_OF(SERVERS_OF(TIP(l).voters)));
@@ -434,6 +439,18 @@ inline editOne(d, servers) {
   printf("%d%c restarts with the lines {1%c 2%c 3%c}\n", NAME(d), NAMES(servers))
 }
 
+/* U7. Leader l crashes without its epoch start. It has sent that to disk d, unless the start changes the voters. */
+#define MAY_LOSE_START(l, d) (lostStarts && faults < faultsMax && l != d && d < 3 && disk[l].role == LEADER && !IS_ESTABLISHED(l) \
+  && disk[d].epoch == disk[l].epoch && TIP(l).acks == disk[l].ids)
+inline loseStart(l, d) {
+  faults++;
+  for (ix : 1 .. disk[l].last - 1) { newest = (HOLDS(disk[l].last, ix) -> ix : newest) }
+  disk[d].last = (sendsStartEarly || SERVERS_OF(TIP(l).voters) == SERVERS_OF(entry[newest].voters) -> disk[l].last : disk[d].last);
+  printf("%d%c crashes without entry %d, and the log of %d%c ends at entry %d\n", NAME(l), disk[l].last, NAME(d), disk[d].last);
+  stepDown(l);
+  disk[l].last = newest
+}
+
 /*
  * In 441c09a every epoch start repeats the disks that the one before named (`givenMembers`), and the format change makes the core enforce them
  * (`newRoster`). It is modelled for a healthy ensemble only, as one step on all servers.
@@ -456,7 +473,7 @@ inline upgradeRelease() {
 
 /* ── Faults and bootstrap ───────────────────────────────────────────────────────────────────────────────────────────── */
 
-#define MAY_FAIL(d) (faults < faultsMax && entries > 0 && IS_RUNNING(d) && !ARE_DISKS_ENFORCED)
+#define MAY_FAIL(d) (faults < faultsMax && !lostStarts && entries > 0 && IS_RUNNING(d) && !ARE_DISKS_ENFORCED)
 #define HAS_SPARE(d) (d < 3 && disk[(d + 3) % DISKS].ids == 0)
 
 inline startSecondDisk(d) {
@@ -483,7 +500,7 @@ inline disconnect(d) {
   printf("%d%c keeps running, but leaders take it for gone\n", NAME(d))
 }
 
-/* N1 and N2. The first bootstrap includes the first election. A later one is only checked: the model does not run a second ensemble. */
+/* N1. The first bootstrap includes the first election. A later one is only checked: the model does not run a second ensemble. */
 #define EMPTY_DISKS (running & ~joined & ALL_IDS_OF(LINES))
 #define IS_CALLED (!isOldRelease && !partitions && (disk[0].last | disk[1].last | disk[2].last | disk[3].last | disk[4].last | disk[5].last))
 #define MAY_BOOTSTRAP (edits == 0 && (SERVERS_OF(EMPTY_DISKS) == LINES || (majorityBootstraps && IS_MAJORITY(SERVERS_OF(EMPTY_DISKS), LINES))) \
@@ -501,8 +518,8 @@ inline bootstrap() {
     findNeeds();
     printf("  1a leads epoch 1 and commits entry 1: {1%c 2%c 3%c}\n", NAMES(entry[1].voters))
   :: else ->
-    for (ix : 0 .. DISKS - 1) { REQUIRE(oneEnsemble, disk[ix].last == 0) }
     findElectable();
+    for (ix : 0 .. DISKS - 1) { REQUIRE(oneEnsemble, disk[ix].last == 0 || (lossExcuses && !isElectable)) }
     REACH(reachSplitBrain, isElectable)
   fi
 }
@@ -562,7 +579,7 @@ inline setUp() {
 #define STEP(guard, action) :: d_step { guard -> action; CLEAR_SCRATCH }
 #define LEADER_STEP(guard, action) STEP(guard, action; commitWhenAcknowledged(me))
 #define WITH_PEER(d) STEP(MAY_PROMISE(d, me), promise(d, me)) LEADER_STEP(MAY_REPLICATE(me, d), replicate(me, d)) \
-  STEP(MAY_CONFIRM(me, d), confirm(me, d)) STEP(MAY_SERVE(d, me), serve(d)) LEADER_STEP(MAY_ACKNOWLEDGE(me, d), acknowledge(me, d))
+  STEP(MAY_LOSE_START(me, d), loseStart(me, d)) STEP(MAY_CONFIRM(me, d), confirm(me, d)) STEP(MAY_SERVE(d, me), serve(d)) LEADER_STEP(MAY_ACKNOWLEDGE(me, d), acknowledge(me, d))
 #define FOR_SERVER(s) LEADER_STEP(MAY_MOVE(me, s), moveVote(me, s))
 #define RESIZE_TO(servers) LEADER_STEP(MAY_RESIZE(me, servers), resize(me, servers))
 #define EDIT_TO(servers) STEP(MAY_EDIT(me, servers), editOne(me, servers))

@@ -13,12 +13,14 @@ bool partitions;       /* Empty servers may hear no call of a server with data. 
 bool stoppedClocks;    /* A leader of 441c09a may stay for any time after it has lost its quorum. The new rules always allow that. */
 bool twins;            /* A second disk may start while the first one runs. */
 bool markers;          /* Every empty disk has a file `initialize`, which takes the place of the permit. */
+bool lossExcuses;      /* A second bootstrap is allowed if the first ensemble has lost its quorum. */
+bool lostStarts;       /* A leader may crash before the start of its epoch is on its own disk. */
 bool singleEntries;    /* Replicate one entry a step instead of the whole log. */
 bool localCommits;     /* Followers commit by themselves (V7), and entries and acknowledgements may be late. */
 
 /* The bounds: how often each thing happens in one run, at most. */
 byte epochsMax, writesMax, faultsMax, resizesMax, movesMax, formatsMax, editsMax;
-byte singleEditsMax;   /* Edits of one server's lines. They need serverLines=3, and do not combine with lost disks or resizes. */
+byte singleEditsMax;   /* Edits of one server's lines. They do not combine with lost disks or resizes. */
 
 /* The properties to check. */
 bool oneLeader, durability, oneEnsemble, availability, stableVote;
@@ -29,7 +31,7 @@ bool reachWrite, reachResize, reachMove, reachVouched, reachFormat, reachRecover
 /* The mutations. Each removes one rule, or one part of a rule. */
 bool voteByServerId, noLogComparison, onlyVotersPromise, removedNeverStands;
 bool noJointQuorum, earlyFinal, moveFromConnected;
-bool reusablePermit, majorityBootstraps, markerIgnoresCalls;
+bool outgrowsLines, sendsStartEarly, reusablePermit, majorityBootstraps, markerIgnoresCalls;
 bool localWithoutQuorum, localByServerId, localInAnyEpoch, localAfterPromise;
 bool linesAlone, newestStartAlone;
 bool noNewcomers, newcomersAreGuests, admitAtOnce, vouchBesideTwin, formatKeepsDisks, noTranslation;
@@ -47,6 +49,7 @@ inline readSettings() {
     READ(reusablePermit); READ(majorityBootstraps);
     READ(noNewcomers); READ(newcomersAreGuests); READ(admitAtOnce); READ(stoppedClocks); READ(vouchBesideTwin);
     READ(formatKeepsDisks); READ(noTranslation);
+    READ(lossExcuses); READ(lostStarts); READ(outgrowsLines); READ(sendsStartEarly);
     READ(markers); READ(singleEditsMax); READ(reachSingleEdit); READ(markerIgnoresCalls); READ(linesAlone); READ(newestStartAlone);
     READ(localCommits); READ(reachLocalCommit); READ(localWithoutQuorum); READ(localByServerId); READ(localInAnyEpoch); READ(localAfterPromise);
   }
