@@ -22,7 +22,7 @@ import {
   sameData,
 } from "./tree-entry.ts";
 import type { Pair } from "./tree-join.ts";
-import { again, childPath, isBelow, parentPath } from "./walk.ts";
+import { again, childPath, isBelow, parentPath, unlessGone } from "./walk.ts";
 
 const STEPS_MAX = 256;
 const STEP_BYTES_MAX = 8 * 1024 * 1024;
@@ -77,6 +77,8 @@ interface Open {
   reached: number;
   /** The quota that the znode gets at the end, or null if it loses its own. Undefined if it has the right one. */
   readonly quota?: Quota | null | undefined;
+  /** Set if the copy creates the znode. That step may have to be repeated, so its absence proves nothing. */
+  readonly isNew?: true;
   /** Whether the znode is only at the target. It is deleted after all znodes below it. */
   readonly isExtra: boolean;
   /** Whether something below the znode stays, so that the znode must stay, too. */
@@ -169,7 +171,7 @@ export class TreeWriter {
     if (above?.path === parentPath(path)) above.reached++;
     if (!getsChildren && quota === undefined) return;
     const last = first === acl ? undefined : acl;
-    this.open.push({ path, acl: last, sequence, reached: 0, quota, isExtra: false, isKept: false });
+    this.open.push({ path, acl: last, sequence, reached: 0, quota, isNew: true, isExtra: false, isKept: false });
   }
 
   /** The source's sequence counter, if the target's must be advanced to it. */
@@ -186,10 +188,10 @@ export class TreeWriter {
     const at = this.absolute(path);
     const isData = (target.problem !== undefined && target.isMasked !== true) || !sameData(data, target.data);
     const isAcl = target.problem !== undefined || !sameAcl(acl, target.acl);
-    if (isData) this.push(path, data, () => zk.set(at, data, { signal }));
+    if (isData) this.pushChange(path, data, () => zk.set(at, data, { signal }));
     // An ACL that forbids creating children is set after all znodes below exist.
     const isLater = isAcl && (this.isClusterRoot(path) || (getsChildren && !allowsChildren(acl)));
-    if (isAcl && !isLater) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
+    if (isAcl && !isLater) this.pushChange(path, null, () => zk.setAcl(at, acl, { signal }));
     const isSurplus = quota === undefined && !this.options.deletes;
     const isQuota = !isSurplus && !sameQuota(quota, target.quota);
     this.counts[isData || isAcl || isQuota ? "changed" : "same"]++;
@@ -208,7 +210,7 @@ export class TreeWriter {
   /** Finishes the last open znode, since its subtree is complete. */
   private async close(): Promise<void> {
     const { zk, signal } = this.options;
-    const { path, acl, sequence, reached, quota, isExtra, isKept } = this.open.pop() as Open;
+    const { path, acl, sequence, reached, quota, isNew, isExtra, isKept } = this.open.pop() as Open;
     const at = this.absolute(path);
     const above = this.open.at(-1);
     if (isExtra) {
@@ -217,13 +219,7 @@ export class TreeWriter {
         if (above !== undefined) above.isKept = true;
         return;
       }
-      this.push(path, null, async () => {
-        try {
-          await zk.delete(at, { signal });
-        } catch (error) {
-          if (!isCoordinationError(error, "NO_NODE")) throw error;
-        }
-      });
+      this.pushChange(path, null, () => zk.delete(at, { signal }));
       this.counts.deleted++;
       if (quota !== undefined) await this.limit(at, quota);
       return;
@@ -238,7 +234,8 @@ export class TreeWriter {
     }
     if (acl === undefined) return;
     if (this.isClusterRoot(path)) await this.closeRoot(acl);
-    else this.push(path, null, () => zk.setAcl(at, acl, { signal }));
+    else if (isNew === true) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
+    else this.pushChange(path, null, () => zk.setAcl(at, acl, { signal }));
   }
 
   private isClusterRoot(path: string): boolean {
@@ -283,7 +280,7 @@ export class TreeWriter {
         const transaction = zk.transaction();
         for (let count = Math.min(missing, FILLERS_PER_TRANSACTION); count > 0; count--)
           transaction.create(childPath(at, FILLER_NAME)).delete(childPath(at, FILLER_NAME));
-        await again(signal, () => transaction.commit({ signal }));
+        await unlessGone(false, () => again(signal, () => transaction.commit({ signal })));
       }
     } catch (error) {
       if (signal.aborted) throw error;
@@ -317,6 +314,11 @@ export class TreeWriter {
       if (isCoordinationError(error, "UNIMPLEMENTED")) return undefined;
       throw error;
     }
+  }
+
+  /** For a znode that the target had. If a client has deleted it since, the outcome is as if it had done so later. */
+  private pushChange(path: string, data: Buffer | null, act: () => Promise<unknown>): void {
+    this.push(path, data, () => unlessGone(false, act));
   }
 
   private push(path: string, data: Buffer | null, act: () => Promise<unknown>): void {

@@ -5,7 +5,7 @@ import { intOf } from "../arguments.ts";
 import type { Command } from "../command.ts";
 import { failureOf } from "../failure.ts";
 import { statJson, statLines } from "../stat-text.ts";
-import { walkStats } from "../walk.ts";
+import { again, unlessGone, walkStats } from "../walk.ts";
 import { aclFor } from "./nodes.ts";
 import { checkPath } from "./paths.ts";
 
@@ -55,13 +55,15 @@ export const setAcl: Command = {
     let count = 0;
     for await (const { path: at, value } of walkStats(zk, path, signal)) {
       try {
-        const { numChildren } = await zk.setAcl(at, acl, { version, signal });
+        const stat = await unlessGone(false, () => again(signal, () => zk.setAcl(at, acl, { version, signal })));
+        // A znode that has gone needs no new ACL.
+        if (stat === undefined) continue;
         count++;
-        if (value.isRefused === true && numChildren > 0)
+        if (value.isRefused === true && stat.numChildren > 0)
           failed(`Insufficient permission to list the children of ${at}`);
       } catch (error) {
         // The other znodes are changed all the same, as in zkCli.
-        if (!isCoordinationError(error, "NO_AUTH", "BAD_VERSION", "NO_NODE", "INVALID_ACL")) throw error;
+        if (!isCoordinationError(error, "NO_AUTH", "BAD_VERSION", "INVALID_ACL")) throw error;
         failed(failureOf(error).message);
       }
       if (count % 100 === 0) progress(`changed ${count}`);
