@@ -15,6 +15,13 @@ export interface SaslConfiguration {
   readonly peers: PeerSaslOptions | undefined;
   /** The packages and files of authentication providers. */
   readonly providers: readonly string[];
+  /** The JAAS file, if there is one. */
+  readonly file?: {
+    readonly path: string;
+    readonly text: string;
+    /** What another text of the file would mean under the same settings, or why it cannot be used. */
+    resolve(text: string): Pick<SaslConfiguration, "sasl" | "peers"> | string;
+  };
 }
 
 type Sections = ReadonlyMap<string, readonly JaasModule[]>;
@@ -22,6 +29,8 @@ type ReportProblem = (key: SettingKey, message: string) => undefined;
 
 const JAAS_FILE = "java.security.auth.login.config";
 const KRB5_CONF = "java.security.krb5.conf";
+/** The prefix of a user's second password. ZooKeeper ignores such an option. */
+const OLD_PASSWORD = "old_password_";
 
 /** @param flags - The system properties that a JVM would have. */
 export function* resolveSasl(
@@ -40,7 +49,7 @@ export function* resolveSasl(
   let logins: SaslConfiguration = { sasl: undefined, peers: undefined, providers: [] };
   const java = new JavaLogins(properties, variables, { read, list });
   try {
-    logins = saslOf(input, chosen.values, java, isEnsemble, blame);
+    logins = reloadableSaslOf(input, chosen.values, java, isEnsemble, blame);
   } catch (error) {
     if (!(error instanceof SaslError)) throw error;
     blame(JAAS_FILE, `needs the Kerberos configuration, but ${error.message}`);
@@ -60,8 +69,35 @@ export function* resolveSasl(
   return logins;
 }
 
+/** Like {@link saslOf}, with the means to resolve a later version of the file. */
+function reloadableSaslOf(
+  input: ConfigurationInput,
+  values: Values,
+  java: JavaLogins,
+  isEnsemble: boolean,
+  blame: ReportProblem,
+): SaslConfiguration {
+  const given = values[JAAS_FILE];
+  if (given === undefined) return saslOf(input, values, java, isEnsemble, blame);
+  const path = resolve(jaasFilePath(given));
+  const first = input.read(path);
+  const logins = saslOf({ read: () => first }, values, java, isEnsemble, blame);
+  const resolveText = (text: string) => {
+    const problems: string[] = [];
+    try {
+      const note: ReportProblem = (key, message) => void problems.push(`${key} ${message}`);
+      const next = saslOf({ read: () => ({ text }) }, values, java, isEnsemble, note);
+      return problems[0] ?? next;
+    } catch (error) {
+      if (!(error instanceof SaslError)) throw error;
+      return error.message;
+    }
+  };
+  return first.text === undefined ? logins : { ...logins, file: { path, text: first.text, resolve: resolveText } };
+}
+
 function saslOf(
-  { read }: ConfigurationInput,
+  { read }: Pick<ConfigurationInput, "read">,
   values: Values,
   java: JavaLogins,
   isEnsemble: boolean,
@@ -167,11 +203,14 @@ function sectionsOf(
 /** The secrets of one section, against which credentials are checked. */
 function secretsOf(modules: readonly JaasModule[], java: JavaLogins, blame: (message: string) => void): SaslSecrets {
   const users = new Map<string, string>();
+  const oldPasswords = new Map<string, string>();
   for (const entry of modules) {
     const { module, options } = entry;
     const before = users.size;
     for (const [name, value] of options) {
       if (name.startsWith("user_")) users.set(name.slice("user_".length), value);
+      // An emptied value must end the overlap, and not admit the empty password.
+      if (name.startsWith(OLD_PASSWORD) && value !== "") oldPasswords.set(name.slice(OLD_PASSWORD.length), value);
     }
     // ZooKeeper does not ask the module about users either: many files name a module of Kafka's.
     if (users.size === before && !isKerberos(entry) && !module.endsWith("DigestLoginModule"))
@@ -181,7 +220,11 @@ function secretsOf(modules: readonly JaasModule[], java: JavaLogins, blame: (mes
   const login = logins.find(({ keytab }) => keytab !== undefined) ?? logins[0];
   const keys = login && keysOf(login, blame);
   const kerberos = keys && { ...keys, ...java.policyOf(keys.principal) };
-  return { ...(users.size === 0 ? {} : { users }), ...(kerberos === undefined ? {} : { kerberos }) };
+  return {
+    ...(users.size === 0 ? {} : { users }),
+    ...(oldPasswords.size === 0 ? {} : { oldPasswords }),
+    ...(kerberos === undefined ? {} : { kerberos }),
+  };
 }
 
 function keysOf({ principal, keytab }: KerberosLogin, blame: (message: string) => void): SaslSecrets["kerberos"] {

@@ -10,7 +10,7 @@ const USERS = new Map([
 const NOTHING = Buffer.alloc(0);
 
 function server(place = CLIENT_SCOPE): DigestMd5Server {
-  return new DigestMd5Server(place, (user) => USERS.get(user));
+  return new DigestMd5Server(place, (user) => [USERS.get(user) ?? []].flat());
 }
 
 function login(user: string, password: string, change = (response: string) => response) {

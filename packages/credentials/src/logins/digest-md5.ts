@@ -82,12 +82,13 @@ function proofOf({ user, password, realm, nonce, cnonce, uri, authzid }: Proof, 
 export class DigestMd5Server implements SaslExchange {
   private readonly nonce = randomBytes(30).toString("base64");
   private readonly scope: DigestScope;
-  private readonly passwordOf: (user: string) => string | undefined;
+  private readonly passwordsOf: (user: string) => readonly string[];
   private stage: "begin" | "asked" | "over" = "begin";
 
-  constructor(scope: DigestScope, passwordOf: (user: string) => string | undefined) {
+  /** @param passwordsOf - Returns none for an unknown user, and two while a password is rotated. */
+  constructor(scope: DigestScope, passwordsOf: (user: string) => readonly string[]) {
     this.scope = scope;
-    this.passwordOf = passwordOf;
+    this.passwordsOf = passwordsOf;
   }
 
   /** The first token is empty. ZooKeeper does not look at it. */
@@ -117,16 +118,21 @@ export class DigestMd5Server implements SaslExchange {
     if (uri.toString("latin1") !== `${service}/${realm}`)
       throw new SaslError(`the DIGEST-MD5 response is for another service than ${service}/${realm}`);
     const user = bytes("username").toString(directive.get("charset") === "utf-8" ? "utf8" : "latin1");
-    const known = this.passwordOf(user);
-    // An unknown user must cost as much time as a wrong password.
-    const password = known ?? randomBytes(16).toString("hex");
+    const known = this.passwordsOf(user);
+    // An unknown user must cost as much time as a wrong password, so two passwords are checked for everybody.
+    const decoy = randomBytes(16).toString("hex");
+    const passwords = [known[0] ?? decoy, known[1] ?? decoy];
     const nonce = bytes("nonce");
     const cnonce = bytes("cnonce");
     const authzid = directive.has("authzid") ? bytes("authzid") : undefined;
-    const proof: Proof = { user, password, realm, nonce, cnonce, uri, authzid };
-    const right = Buffer.from(proofOf(proof, "AUTHENTICATE:"));
     const response = bytes("response");
-    if (right.length !== response.length || !timingSafeEqual(right, response) || known === undefined)
+    const proof = passwords
+      .map((password): Proof => ({ user, password, realm, nonce, cnonce, uri, authzid }))
+      .find((candidate) => {
+        const right = Buffer.from(proofOf(candidate, "AUTHENTICATE:"));
+        return right.length === response.length && timingSafeEqual(right, response);
+      });
+    if (proof === undefined || proof.password === decoy)
       throw new SaslError(`user ${JSON.stringify(user.slice(0, 100))} is not known, or the password is wrong`);
     return { token: Buffer.from(`rspauth=${proofOf(proof, ":")}`), user };
   }

@@ -94,9 +94,9 @@ export function readJaas(
     const options = new Map<string, string>();
     while (next().text !== undefined) {
       const name = word("the name of an option");
-      // A password with blanks and without quotes reads as if its second word were the next option, so that name must
-      // not be reported.
-      const isSafe = options.size === 0 || tokens[at - 2]?.quoted === true;
+      // A password with blanks and without quotes reads as if its second word were the next option, and so does a
+      // second password after the first. Such a name must not be reported.
+      const isSafe = options.size === 0 || (tokens[at - 2]?.quoted === true && name.startsWith("user_"));
       sign("=", isSafe ? `after ${name}` : "after the name of an option, or quotes around a value with spaces");
       options.set(name, value(name));
     }

@@ -14,7 +14,7 @@ import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import type { LatencyCounts } from "../member/metrics/latency-counts.ts";
 import type { ToleranceSummary } from "../member/roles/failure-tolerance.ts";
-import { SaslLogin } from "../sasl/login.ts";
+import { passwordsOf, SaslLogin } from "../sasl/login.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { isEveryAddress } from "../sockets/listen.ts";
 import { isSame } from "./admin-authorization.ts";
@@ -256,9 +256,8 @@ class MemberView implements ConsoleApi {
     const { options } = this.member.base;
     const digest = authenticate("digest", Buffer.from(credentials), address, options) ?? [];
     const [user = ""] = credentials.split(":", 1);
-    const password = options.sasl?.users?.get(user);
-    if (options.sasl === undefined || password === undefined || !isSame(credentials, `${user}:${password}`))
-      return digest;
+    const isRight = (password: string) => isSame(credentials, `${user}:${password}`);
+    if (options.sasl === undefined || !passwordsOf(options.sasl, user).some(isRight)) return digest;
     this.saslLogin ??= new SaslLogin(options.sasl, SILENT);
     return [...digest, ...this.saslLogin.identitiesOf(user)];
   }

@@ -18,8 +18,10 @@ import type { Logger } from "../logger.ts";
 
 /** The passwords and keys with which authentications are checked. */
 export interface SaslSecrets {
-  /** The passwords by user, for DIGEST-MD5. */
+  /** The passwords by user, for DIGEST-MD5. Both maps are consulted at each authentication, so they may change. */
   readonly users?: ReadonlyMap<string, string>;
+  /** A second password for some of these users, which is accepted while their clients move to the new one. */
+  readonly oldPasswords?: ReadonlyMap<string, string>;
   /** For GSSAPI: the server's own principal as `service/host@REALM`, a file with its keys, and its policy. */
   readonly kerberos?: { readonly principal: string; readonly keytab: string } & KerberosPolicy;
 }
@@ -47,25 +49,32 @@ export class SaslSetupError extends Error {
  * {@link SaslSetupError}.
  */
 export function exchanges(
-  { users, kerberos }: SaslSecrets,
+  secrets: SaslSecrets,
   logger: Logger,
   scope: DigestScope = CLIENT_SCOPE,
   mutual = false,
 ): (() => SaslExchange) | undefined {
-  const digest = users === undefined || users.size === 0 ? undefined : digestOf(users, scope);
+  const { users, kerberos } = secrets;
+  const digest = users === undefined || users.size === 0 ? undefined : digestOf(secrets, scope);
   const gssapi = kerberos === undefined ? undefined : gssapiOf(serviceOf(kerberos, mutual, logger));
   if (digest === undefined || gssapi === undefined) return digest ?? gssapi;
   return () => new NegotiatedExchange(digest, gssapi);
 }
 
-function digestOf(users: ReadonlyMap<string, string>, scope: DigestScope): () => SaslExchange {
+/** The passwords with which a user may authenticate. An old password counts only while the user exists. */
+export function passwordsOf({ users, oldPasswords }: SaslSecrets, user: string): readonly string[] {
+  if (users?.has(user) !== true) return [];
+  return [users.get(user), oldPasswords?.get(user)].filter((password) => password !== undefined);
+}
+
+function digestOf(secrets: SaslSecrets, scope: DigestScope): () => SaslExchange {
   if (!hasMd5()) {
     throw new SaslSetupError(
       "this Node's OpenSSL runs in FIPS mode and has no MD5, which SASL's DIGEST-MD5 needs: authenticate clients with Kerberos or " +
         "certificates, and remove the users from the JAAS file, or run Node without FIPS mode",
     );
   }
-  return () => new DigestMd5Server(scope, (user) => users.get(user));
+  return () => new DigestMd5Server(scope, (user) => passwordsOf(secrets, user));
 }
 
 function gssapiOf(service: GssapiService): () => SaslExchange {

@@ -83,6 +83,20 @@ describe("SASL", () => {
     expect(await told(bob, server, ask.exists(3, "/no"))).toEqual(["3: zxid 2 err -101"]);
     expect(await told(eve, server, ask.exists(3, "/no"))).toEqual(["3: zxid 0 err -124"]);
     expect(eve.closed).toBe("ended");
+    expect(server.member.base.stats.metrics.auth_failed_count).toBe(1);
+  });
+
+  it.each([
+    ["bob", "bobsecret", true],
+    ["bob", "before", true],
+    ["super", "before", false],
+    ["gone", "before", false],
+  ])("an old password counts only for its own user, while that exists: %s with %s", async (user, password, isIn) => {
+    const oldPasswords = new Map(["bob", "gone"].map((name) => [name, "before"]));
+    const server = await rig({ sasl: { users, oldPasswords } });
+    const client = await server.connect();
+    await login(server, client, user, password);
+    expect(client.closed === "").toBe(isIn);
   });
 
   it("SASL supports super users, and an ACL id that matches every authenticated user", async () => {

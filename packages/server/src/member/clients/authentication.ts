@@ -59,6 +59,13 @@ export class Authentication {
   /** Like {@link isSatisfied}. If not, the client gets an error, and the connection is closed. */
   enforceSchemes(client: Client, xid: number): boolean {
     if (this.isSatisfied(client)) return true;
+    const { stats, refusals, options } = this.base;
+    stats.metrics.auth_failed_count++;
+    refusals.record(
+      "enforce.auth.schemes",
+      { code: "CLIENT_UNAUTHENTICATED", address: client.transport.address, schemes: options.enforceAuthSchemes },
+      "connection closed: the client has not authenticated",
+    );
     this.replies.answerLater(client, xid, 0, ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, "zero", true);
     return false;
   }
@@ -124,6 +131,11 @@ export class Authentication {
   private answer(client: Client, xid: number, added: readonly Identity[] | undefined): void {
     if (added === undefined || !this.add(client, added)) {
       this.base.stats.metrics.auth_failed_count++;
+      this.base.refusals.warn(
+        "addauth",
+        { code: "CLIENT_AUTH_FAILED", address: client.transport.address },
+        "connection closed: the client's credentials were rejected",
+      );
       this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.AUTHFAILED, "zero", true);
       return;
     }
