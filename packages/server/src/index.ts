@@ -10,6 +10,7 @@ export type { PeerHandlers, PeerNetwork } from "./ensemble/peer-network-interfac
 export type { LimitsDocument } from "./limits-document.ts";
 export type { Logger } from "./logger.ts";
 export type { PathLoad } from "./member/metrics/hot-paths.ts";
+export type { Drain, DrainState } from "./member/roles/drainer.ts";
 export type { ToleranceSummary } from "./member/roles/failure-tolerance.ts";
 export type { EnsembleMember, EnsembleOptions, ServerOptions, SettledOptions } from "./options.ts";
 export type {

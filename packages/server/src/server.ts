@@ -10,6 +10,7 @@ import { hostsOf } from "./ensemble/addresses.ts";
 import type { PeerNetwork } from "./ensemble/peer-network-interface.ts";
 import { type Logger, SILENT } from "./logger.ts";
 import { Member } from "./member/member.ts";
+import type { Drain } from "./member/roles/drainer.ts";
 import { fetchState } from "./member/snapshots/corrupt-state-recovery.ts";
 import { budgetOf, type MemoryBudget } from "./memory-budget.ts";
 import { watchMemory } from "./memory-limit-watcher.ts";
@@ -61,6 +62,7 @@ export interface RunningServer extends AsyncDisposable {
   commitConfirmed(timeoutMs?: number): Promise<boolean>;
   /** What tools for operators may ask and do. */
   readonly admin: AdminApi;
+  readonly drain: Drain;
   /** Takes no more connections, lets what is in flight finish, closes clients and the engine. */
   stop(): Promise<void>;
   /**
@@ -319,6 +321,7 @@ function running(
     commit: async () => void (await member.commits.commitAcknowledged()),
     commitConfirmed: (timeoutMs) => member.commits.commitAcknowledged(timeoutMs),
     admin,
+    drain: member.drainer,
     stop,
     halt: () => end(false),
     scaleConnectionLimits(factor) {

@@ -113,6 +113,11 @@ export class Handshakes {
 
   /** Whether this server accepts clients now. If not, the connection has been closed. */
   private mayServe(client: Client): boolean {
+    // mutation: drained-refuses-clients
+    if (this.role.isDrained && client.transport.isAdmitted !== true) {
+      this.connections.drop(client, "this server is drained");
+      return false;
+    }
     if (this.role.isReadOnly) {
       // mutation: read-only-clients
       if (client.dialect.acceptsReadOnly) return true;

@@ -43,6 +43,7 @@ import { Requests } from "./requests.ts";
 import { RoleChanges } from "./role-changes.ts";
 import { AutoJoin } from "./roles/auto-join.ts";
 import { Compactions } from "./roles/compactions.ts";
+import { Drainer } from "./roles/drainer.ts";
 import { Resilience } from "./roles/failure-tolerance.ts";
 import { checkHealth } from "./roles/health-check.ts";
 import { Leaderless } from "./roles/leaderless.ts";
@@ -104,6 +105,7 @@ export class Member {
   readonly leaderless: Leaderless;
   readonly voteless: Voteless;
   readonly resilience: Resilience;
+  readonly drainer: Drainer;
   readonly compactions: Compactions;
   /** Called once, if the member fails. */
   onFailed: (error: Error) => void = () => {};
@@ -195,6 +197,7 @@ export class Member {
     this.leaderless = new Leaderless(base, role, replication, this.snapshots, this.identity, this.formats);
     this.voteless = new Voteless(base, role, replication);
     this.resilience = new Resilience(base, role, replication, (each) => this.identity?.idOf(each) ?? each);
+    this.drainer = new Drainer(base, role, replication, connections, this.resilience);
     this.reports = new SessionReports(base, replication, connections);
     this.compactions = new Compactions(base, role, replication);
 
@@ -379,6 +382,7 @@ export class Member {
     this.autoJoin.tick();
     this.voteless.tick();
     this.resilience.tick();
+    this.drainer.tick();
     this.compactions.tick();
     commits.commitWhenDue();
   }

@@ -27,6 +27,7 @@ function readiness(
   const member = {
     base: { options: { ensemble: { sid: 3 } }, turn: { nowMs: 60_000 } },
     role: { health: {}, serving: leads, servesFromMs, leaderlessSinceMs: 60_000 - forMs },
+    membership: {},
     voteless: {},
     leaderless: { why: "There is no leader" },
     replication: { core, unmet: missing, isAbsent: (sid: number) => absent.includes(sid) },

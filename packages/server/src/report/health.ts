@@ -37,12 +37,25 @@ export function checksOf(member: Member, asker: Asker = "clients"): readonly Che
   const waits = asker === "members" && waitsForOthers(member);
   const voteless = asker === "members" ? member.voteless.why : undefined;
   const leader = check("leader", waits ? undefined : (whyNotServing(member) ?? whyNotConnected(member) ?? voteless));
+  const outOfService = waits ? undefined : whyOutOfService(member, asker);
   return [
     check("process", failure === undefined ? undefined : `the server has failed: ${failure.message}`),
     member.role.serving && member.role.isReadOnly ? { ...leader, why: member.leaderless.why } : leader,
     // A standalone server passes, since no other server could take its clients.
     check("fit", health.why === undefined || options.ensemble === undefined ? undefined : `not fit: ${health.why}`),
+    ...(outOfService === undefined ? [] : [check("service", outOfService)]),
   ];
+}
+
+/**
+ * Why an operator does not want clients here. A server that is no member holds up no rolling restart, and a StatefulSet
+ * that shrinks removes it only while it is ready.
+ */
+function whyOutOfService({ base, role, membership }: Member, asker: Asker): string | undefined {
+  if (role.isDrained) return 'this server is drained; "rookery drain --undo" ends that';
+  const isMember = membership.ensemble?.members.some(({ sid }) => sid === base.sid) ?? true;
+  if (isMember || asker === "members") return undefined;
+  return "this server is not a member of the ensemble: reconfig has removed it, or has not added it yet";
 }
 
 function check(name: string, why: string | undefined): Check {

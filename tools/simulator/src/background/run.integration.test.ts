@@ -5,7 +5,7 @@ import { backgroundStoryOf, runBackground } from "./run.ts";
 const RUN_MS = 300_000;
 
 describe("servers that act without a request", { timeout: RUN_MS }, () => {
-  it.each([1, 2, 1014, 10_001, 20_005].map((seed) => [backgroundStoryOf(seed).name, seed] as const))(
+  it.each([1, 2, 1014, 10_001, 20_005, 30_007].map((seed) => [backgroundStoryOf(seed).name, seed] as const))(
     "keep every rule in the story %s: seed %i",
     async (_, seed) => {
       expect((await runBackground(seed)).violation).toBeUndefined();

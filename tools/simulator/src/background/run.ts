@@ -3,6 +3,7 @@ import { type EnsemblesResult, runStory } from "../ensembles/run.ts";
 import { type Story, World } from "../ensembles/world.ts";
 import { cleanup } from "./cleanup.ts";
 import { discardedState } from "./discarded-state.ts";
+import { drains } from "./drains.ts";
 import { fullLogs } from "./full-logs.ts";
 import { localSessions } from "./local-sessions.ts";
 import { readOnlyMode } from "./read-only-mode.ts";
@@ -18,12 +19,14 @@ const STORIES: readonly ((world: World) => Story)[] = [
   fullLogs,
   slowCatchUp,
   slowReceiver,
+  drains,
 ];
 /** Low seeds choose among fewer stories, so that a new story does not change what they do. */
 const EARLIER = [
   { seedMax: 1000, stories: 4 },
   { seedMax: 10_000, stories: 5 },
   { seedMax: 20_000, stories: 6 },
+  { seedMax: 30_000, stories: 7 },
 ];
 
 /** Runs the story of a seed to its end or to the first violation. Never rejects. */

@@ -34,6 +34,8 @@ export interface Settings
     Partial<Pick<EnsembleOptions, "readOnly" | "localSessions" | "localSessionsUpgrading">> {
   readonly options?: Partial<ServerOptions>;
   readonly lines: ReadonlyMap<number, number>;
+  /** Whether the server reports its readiness to its peers, as a drain needs. Default: false. */
+  readonly reports?: boolean;
   /** Default: true. */
   readonly autoJoin?: boolean;
   /**
@@ -292,6 +294,7 @@ export class World implements Host {
       autoJoin = true,
       namespace,
       isPreviousRelease,
+      reports,
       options,
       ...settings
     } = this.settings.get(host) as Settings;
@@ -323,6 +326,7 @@ export class World implements Host {
       isFor: this.hasTls ? (other, name) => this.isFor(other, name) : undefined,
       rewrite: (message) => asSentBy(host, message, localCommits),
       isPreviousRelease: this.isPreviousRelease(host),
+      reports: this.settings.get(host)?.reports === true,
       onRefused: (reason) => {
         this.counts.refusals++;
         this.refusals.set(host, reason);

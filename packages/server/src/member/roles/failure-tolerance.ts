@@ -1,6 +1,6 @@
 /**
  * Reports to the peers whether this member could be part of a quorum, and derives the failure tolerance from their
- * reports. Only operators see the result: nothing in the server depends on it.
+ * reports. The result is for operators: the consensus does not depend on it.
  */
 import { Membership } from "@rookery/consensus/internal";
 import { type Tolerance, toleranceOf, type VoterState, type Weakness } from "../../ensemble/tolerance.ts";
@@ -64,6 +64,7 @@ export class Resilience {
   private get problem(): string | undefined {
     const { base, role } = this;
     if (base.isDraining || base.isEnding) return "it is stopping";
+    if (role.isDrained) return "it is drained";
     // mutation: unhealthy-voter-reports
     if (role.health.why !== undefined) return role.health.why;
     if (!role.hasLeader) return "it has not caught up with the ensemble";

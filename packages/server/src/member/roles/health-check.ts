@@ -42,7 +42,8 @@ export function checkHealth(
       "the working set exceeds the page cache, so requests wait for the disk; more memory or more IOPS would help",
     );
   }
-  replication.setHealthy(health.isHealthy);
+  // mutation: drained-does-not-lead
+  replication.setHealthy(health.isHealthy && !role.isDrained);
   replication.setHasDiskSpace(engine.space === "ok");
   if (health.readsHang) {
     for (const client of connections.clients) {

@@ -15,6 +15,8 @@ export class Role {
   forwarding: Forwarder | undefined = undefined;
   /** There is no quorum, and the member serves reads to clients that accept that. */
   isReadOnly = false;
+  /** An operator has taken this member out of service: see `drainer.ts`. */
+  isDrained = false;
   /** When this member began to lead or to follow, by the wall clock; 0 while it does neither. */
   sinceMs = 0;
   /** When this member began to serve for the first time, by the monotonic clock. */
