@@ -18,6 +18,7 @@ export {
 } from "@rookery/zookeeper-files/internal";
 export { contentsOfBackup } from "./contents.ts";
 export { type DescribedTransaction, describeEntry, describeZnode, describeZooKeeper } from "./describe.ts";
+export { entriesOfDirectory } from "./directory/entries.ts";
 export { compressed } from "./directory/packing.ts";
 export { verifyDirectory } from "./directory/verify-directory.ts";
 export { readBlocks } from "./format.ts";
@@ -26,3 +27,4 @@ export { firstEpoch } from "./incarnation.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked } from "./restore.ts";
 export { memoryStore } from "./store/memory-store.ts";
+export { subtreeOf } from "./subtree.ts";

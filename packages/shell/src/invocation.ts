@@ -25,7 +25,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 
 const SERVER_LINES = /^["'\s]*(server\.)?\d+=/;
 
-function defaultServers(variables: NodeJS.ProcessEnv): string {
+export function defaultServers(variables: NodeJS.ProcessEnv): string {
   // An ignored connect string would send the command to another server.
   const removed = "ROOKERY_SERVERS";
   if (variables[removed]) throw new Failure(`${removed} ${removalOf(removed)}`);

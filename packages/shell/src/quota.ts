@@ -25,7 +25,7 @@ export function statsPath(path: string): string {
   return `${QUOTA_ROOT}${path}/${STATS}`;
 }
 
-function parse(text: string): QuotaValues {
+export function parseQuota(text: string): QuotaValues {
   const values: QuotaValues = {};
   for (const pair of text.split(/[,;]+/)) {
     const [key = "", value = ""] = pair.split("=");
@@ -55,7 +55,7 @@ export function sameQuota(a: Quota | undefined, b: Quota | undefined): boolean {
 }
 
 export async function readQuotaValues(zk: Client, path: string, signal: AbortSignal): Promise<QuotaValues> {
-  return parse((await zk.get(path, { signal })).data.toString());
+  return parseQuota((await zk.get(path, { signal })).data.toString());
 }
 
 /** The quotas of a znode and of those below it, by their paths. */

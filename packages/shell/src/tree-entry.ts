@@ -35,7 +35,7 @@ export type Entries = AsyncGenerator<Entry, void, undefined>;
  * ZooKeeper's own znodes are not copied: the configuration belongs to an ensemble, and quotas go with the znodes that
  * have them.
  */
-const SYSTEM_ROOT = "/zookeeper";
+export const SYSTEM_ROOT = "/zookeeper";
 
 /** The subtree of a cluster. If there is no such znode and `mayBeMissing` is true, there are no entries. */
 export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, mayBeMissing: boolean): Entries {

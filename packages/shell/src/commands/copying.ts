@@ -93,7 +93,8 @@ export const cp: Command = {
       const target = await endpointOf(to, run, opened);
       if (target.type === "file") return await intoFile(run, source, target);
       if (source.type === "znode" && source.zk === target.zk) refuseNested(source.path, target.path);
-      return run.options.has("dry-run") ? await dryRun(run, source, target) : await intoCluster(run, source, target);
+      if (run.options.has("dry-run")) return await dryRun(run, entriesAt(source, run.signal, false), target);
+      return await intoCluster(run, source, target);
     } finally {
       await Promise.all(opened.map((client) => client.close()));
     }
@@ -108,10 +109,23 @@ function refuseNested(from: string, to: string): void {
 }
 
 async function intoCluster(run: Run, source: Endpoint, target: Extract<Endpoint, { type: "znode" }>): Promise<object> {
-  const { options, signal, progress, failed, line, note, output, shell } = run;
+  const { signal, line, output } = run;
   const { zk, path: root } = target;
   if (source.type === "file" && source.path !== "-") await check(source.path, run);
   if (root !== "/") await zk.ensurePath(root.slice(0, root.lastIndexOf("/")) || "/", { signal });
+  const counts = await writeInto(run, entriesAt(source, signal, false), target);
+  line(`Copied ${output.part(source.text)} to ${output.part(target.text)}: ${summary(counts)}.`);
+  return { source: source.text, target: target.text, ...counts };
+}
+
+/** The target's parent must exist. */
+export async function writeInto(
+  run: Run,
+  sources: Entries,
+  target: Extract<Endpoint, { type: "znode" }>,
+): Promise<Counts> {
+  const { options, signal, progress, failed, note, shell } = run;
+  const { zk, path: root } = target;
   const openAnonymous = () => shell.open(target.servers, signal, "anonymous");
   const setRootAcl = async (acl: readonly Acl[]) => {
     if (await copyRootAcl(acl, { zk, openAnonymous, signal }))
@@ -120,13 +134,12 @@ async function intoCluster(run: Run, source: Endpoint, target: Extract<Endpoint,
   const writer = new TreeWriter({ zk, root, ...choicesOf(options), signal, failed, setRootAcl });
   const { counts } = writer;
   let seen = 0;
-  for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
+  for await (const pair of join(sources, entriesAt(target, signal, true))) {
     await writer.add(pair);
     if (++seen % PROGRESS_EVERY === 0) progress(`${summary(counts)} so far, at ${pair.path}`);
   }
   await writer.end();
-  line(`Copied ${output.part(source.text)} to ${output.part(target.text)}: ${summary(counts)}.`);
-  return { source: source.text, target: target.text, ...counts };
+  return counts;
 }
 
 function choicesOf(options: Run["options"]) {
@@ -147,7 +160,7 @@ async function check(path: string, { signal, progress }: Run): Promise<void> {
   }
 }
 
-function summary({ created, changed, deleted, same, ephemerals, others, failed, bytes }: Counts): string {
+export function summary({ created, changed, deleted, same, ephemerals, others, failed, bytes }: Counts): string {
   const parts = [`${created} created`, `${changed} changed`, `${deleted} deleted`, `${same} the same`, sizeText(bytes)];
   if (ephemerals > 0) parts.push(leftOut(ephemerals));
   if (others > 0) parts.push(`${others} only at the target`);
@@ -196,11 +209,11 @@ async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { 
   return { source: source.text, target: target.text, ...counts };
 }
 
-async function dryRun(run: Run, source: Endpoint, target: Endpoint): Promise<object> {
+export async function dryRun(run: Run, sources: Entries, target: Endpoint): Promise<object> {
   const { options, signal, line, failed } = run;
   const { deletes, overwrites, keepsCounters } = choicesOf(options);
   const counts = { created: 0, changed: 0, deleted: 0, same: 0, ephemerals: 0 };
-  for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
+  for await (const pair of join(sources, entriesAt(target, signal, true))) {
     if (pair.source?.isEphemeral === true || pair.target?.isEphemeral === true) counts.ephemerals++;
     else if (pair.source?.problem !== undefined)
       failed(`${pair.path}: the source cannot be read: ${pair.source.problem}`);
