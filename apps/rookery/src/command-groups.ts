@@ -3,8 +3,8 @@ import { type Command, Help, type HelpConfiguration } from "commander";
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   "Run a server": ["serve", "dev"],
-  Operate: ["shell", "status", "bootstrap", "transfer-leadership", "compact"],
-  "Back up and recover": ["backup", "restore", "recover"],
+  Operate: ["shell", "status", "bootstrap", "transfer-leadership", "drain", "compact"],
+  "Back up and recover": ["backup", "restore", "restore-subtree", "recover"],
   "Inspect data": ["verify", "state", "log"],
   "Migrate from ZooKeeper": ["takeover", "import", "export"],
 };

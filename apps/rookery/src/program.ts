@@ -11,6 +11,8 @@ import { CERTS_DAYS_MAX, certs } from "./commands/certs.ts";
 import { addCompact } from "./commands/compact.ts";
 import { completion, SHELLS } from "./commands/completion.ts";
 import { addDigest } from "./commands/digest.ts";
+import { addDrain } from "./commands/drain.ts";
+import { addRestoreSubtree } from "./commands/restore-subtree.ts";
 import { type ServeRequest, serve } from "./commands/serve.ts";
 import { addShell } from "./commands/shell.ts";
 import { addStatus } from "./commands/status.ts";
@@ -63,12 +65,14 @@ function makeProgram(done: (code: number) => void): Command {
   addServe(program, done);
   addDev(program, done);
   addBackupCommands(program, done);
+  addRestoreSubtree(program, done);
   addTakeover(program, done);
   addShell(program);
   addStatus(program, done);
   addBootstrap(program, done);
   addCompact(program, done);
   addTransferLeadership(program, done);
+  addDrain(program, done);
   addDigest(program, done);
   addCerts(program, done);
   program
@@ -254,7 +258,7 @@ Where settings come from:
   the file as --config does. All invalid settings are reported at once, with their sources.
 
 Examples:
-  rookery serve --client-port 0 --log-level info
+  rookery serve --client-port 0 --log-level debug
   ROOKERY_DATA_DIR=/data rookery serve
   rookery serve --config zoo.cfg --show-config
   rookery serve --myid 1 --server '1=10.0.0.1:2888:3888;2181' --server '2=10.0.0.2:2888:3888;2181' \\

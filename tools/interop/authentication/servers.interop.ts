@@ -348,11 +348,17 @@ const ROWS: Readonly<Record<string, Row>> = {
     gets: { anonymous: REFUSED, password: REFUSED },
     differs: [INVALID, NO_START],
   },
-  "JAAS: a removed user stays until a restart": {
+  "JAAS: a user is removed while the server runs": {
     before: () => write("changing.conf", ANN),
     properties: [`java.security.auth.login.config=${DIRECTORY}/changing.conf`, "zookeeper.fips-mode=false"],
-    change: () => write("changing.conf", users('user_ben="other"')),
+    async change(port) {
+      write("changing.conf", users('user_ben="other"'));
+      // ZooKeeper never notices, so this wait must end by itself.
+      for (let left = 20; left > 0 && (await identityOf(port, "password")) !== REFUSED; left--)
+        await new Promise((resolve) => setTimeout(resolve, 500));
+    },
     gets: { password: "sasl:ann" },
+    differs: ["A changed JAAS file", { password: REFUSED }],
   },
 
   "settings: a required scheme": {

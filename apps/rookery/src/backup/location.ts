@@ -13,7 +13,7 @@ import {
 import { bucketAt } from "../aws/aws-settings.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 
-const IS_BACKUP = /\.backup(\.\w+)*$/;
+export const IS_BACKUP = /\.backup(\.\w+)*$/;
 
 /** The encryption keys from the command line. */
 export interface Keys {

@@ -82,6 +82,10 @@ it("every command works, or names the cause, with TLS only, dataLogDir, ids from
     expect.poll(() => run("status", TLS, config(2)), EVENTUALLY).toMatch(/^exit 0: .*SSL: true.*Mode: follower/s),
   ]);
 
+  await expect.poll(() => run("drain", config(2)), EVENTUALLY).toMatch(/^exit 0: The server is drained/);
+  expect(await run("drain", config(0))).toMatch(/^exit 1: .*no quorum without this server.*Server 2 .*it is drained/);
+  expect(await run("drain", "--undo", config(2))).toMatch(/^exit 0/);
+
   two.child.kill("SIGSTOP");
   const ofFrozen = Promise.all([
     run("backup", "frozen.backup", config(2)),
@@ -132,6 +136,9 @@ it("every command works, or names the cause, with TLS only, dataLogDir, ids from
   expect(await run("recover", config(0))).toMatch(/^exit 0: Server 0 of ensemble/);
   await serve(0);
   await expect.poll(() => run("status", TLS, client(0)), EVENTUALLY).toMatch(/^exit 0: .*Mode: standalone/s);
+  expect(await run("restore-subtree", "last.backup", "--path=/kept", TLS, `--server=${client(0)}`)).toMatch(
+    /^exit 0: Restored \/kept .* 1 the same/,
+  );
   expect(await shell([0], "get", "/kept")).toMatch(/^exit 0: yes/);
 
   const commands = (await run("help")).match(/(?<=^ {2})[a-z][a-z-]+(?= .* {2}| {2})/gm) ?? [];

@@ -30,7 +30,7 @@ export async function serve(asked: ServeRequest): Promise<number> {
     for (const mistake of mistakes) printError(mistake);
     return mistakes.length === 0 ? OK : INVALID_INVOCATION;
   }
-  const logger = openLog(configuration.values.logLevel ?? "warn");
+  const logger = openLog(configuration.values.logLevel ?? "info");
   reportOnSigquit(logger);
   if (configuration.values.rotatedLogFile !== undefined) keepRotating(configuration.values.rotatedLogFile, logger);
   logSettingNotices(configuration, logger);

@@ -221,10 +221,8 @@ function addInspectionCommands(program: Command, done: (code: number) => void): 
     });
   program
     .command("log")
-    .description(
-      "print the transactions in a data directory, an incremental backup or a ZooKeeper log, or truncate a log",
-    )
-    .argument("<source>", "the file or directory to read; its server must be stopped")
+    .description("print the transactions in a data directory, backups or a ZooKeeper log, or truncate a log")
+    .argument("<source...>", "a backup directory, incremental backups, or the data of a stopped server")
     .addOption(new Option("-p, --path <path>", "only transactions that changed this znode or its descendants"))
     .addOption(new Option("-s, --session <id>", "only transactions of this session").argParser(zxid))
     .addOption(new Option("--from-zxid <zxid>", "start at this zxid").argParser(zxid))
@@ -240,13 +238,17 @@ function addInspectionCommands(program: Command, done: (code: number) => void): 
     )
     .addOption(identityOption())
     .addHelpText("after", LOG_NOTES)
-    .action(async (source: string, options: LogOptions) => {
+    .action(async (sources: string[], options: LogOptions) => {
       const { cut, log } = await import("../inspect/log.ts");
       await run(done, async () => {
         const { path, session, fromZxid, toZxid, from: fromMs, to: toMs, json = false, cutAfter } = options;
-        if (cutAfter !== undefined) return say(await cut(resolve(source), cutAfter));
+        if (cutAfter !== undefined && sources.length > 1) throw new Refusal("--cut-after takes one data directory.");
+        if (cutAfter !== undefined) return say(await cut(resolve(...sources), cutAfter));
         const filter = { path, session, fromZxid, toZxid, fromMs, toMs };
-        for await (const line of log(source, filter, json, { identity: options.identity })) say(line);
+        const note = (text: string) => void process.stderr.write(`${text}\n`);
+        for (const source of sources) {
+          for await (const line of log(source, filter, json, { identity: options.identity }, note)) say(line);
+        }
       });
     });
 }
@@ -279,7 +281,7 @@ interface LogOptions {
   readonly identity?: string;
 }
 
-function identityOption(): Option {
+export function identityOption(): Option {
   return new Option("--identity <file>", "the file with the secret key, if the backups are encrypted");
 }
 
@@ -300,14 +302,14 @@ function engineOption(): Option {
 }
 
 /** Adds the flags that say where a server's data is. */
-function withDataOptions(command: Command): Command {
+export function withDataOptions(command: Command): Command {
   return command
     .addOption(new Option("-d, --data-dir <dir>", `the server's data directory [dataDir: ./${DEFAULT_DATA_DIR}]`))
     .addOption(new Option("-c, --config <file>", "the server's settings, in the format of zoo.cfg"));
 }
 
 /** Runs a command, and prints a readable error if it fails. */
-async function run(
+export async function run(
   done: (code: number) => void,
   act: (signal: AbortSignal) => Promise<void>,
   ends: "at once" | "by itself" = "by itself",
@@ -378,12 +380,12 @@ function retention(text: string): Retention {
   return /^\d+$/.test(text) ? { keep: count(text) } : { keepMs: duration(text) };
 }
 
-function zxid(text: string): bigint {
+export function zxid(text: string): bigint {
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text);
   throw new InvalidArgumentError("It must be a hexadecimal number that starts with 0x.");
 }
 
-function time(text: string): number {
+export function time(text: string): number {
   const ms = Date.parse(text);
   if (!Number.isNaN(ms)) return ms;
   throw new InvalidArgumentError("It must be a timestamp, such as 2026-01-31T12:00:00Z.");
@@ -470,9 +472,10 @@ Examples:
 
 const LOG_NOTES = `
 Every checksum is verified. If the log is corrupt, the command prints the preceding entries and the position, and exits
-with 1.
+with 1. Of a backup directory, it prints each transaction once, and reports gaps on standard error.
 
 Examples:
+  rookery log /backups/ --path /services/db
   rookery log /var/lib/rookery --path /services/db --from 2026-01-31T12:00:00Z
   rookery log /var/lib/zookeeper/version-2/log.100000abc --json
   rookery log /var/lib/rookery --cut-after 0x100000abc

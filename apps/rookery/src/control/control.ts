@@ -1,16 +1,18 @@
 /**
- * The control socket in the data directory, through which a local command asks the running server for a backup. Whoever
- * may enter the directory may read the data anyway, so there is no authentication. The protocol is HTTP, which gives
- * errors a standard form.
+ * The control socket in the data directory, through which a local command asks the running server for a backup or a
+ * drain. Whoever may write to the socket may change the data's files too, so there is no
+ * authentication. The protocol is HTTP, which gives errors a standard form.
  */
 import { rm } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { BackupError, type BackupErrorCode, takeFull, takeIncremental } from "@rookery/backup";
 import { writeSnapshot, zxidOf } from "@rookery/backup/internal";
+import type { Drain, DrainState, Logger } from "@rookery/server";
 import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
 import { openSocketAddress, withSocketAddress } from "@rookery/storage/internal";
@@ -29,6 +31,7 @@ export interface ZooKeeperSnapshot {
 }
 
 const SOCKET = "control";
+const DRAIN_PATH = "/drain";
 /**
  * A reader that reads nothing for this many milliseconds is disconnected. In that time it must upload one part of a
  * large object to a bucket.
@@ -85,14 +88,16 @@ const LEADER_MS = 10_000;
 export class BackupService {
   readonly engine: StorageEngine;
   readonly #commit: (timeoutMs: number) => Promise<boolean>;
+  readonly #logger: Logger | undefined;
   readonly #queues = { state: new SerialQueue(), log: new SerialQueue() };
 
   /**
    * @param commit - Resolves when the engine's state holds all that was acknowledged, or to false if no leader confirms
    *   that.
    */
-  constructor(engine: StorageEngine, commit: (timeoutMs: number) => Promise<boolean>) {
+  constructor(engine: StorageEngine, commit: (timeoutMs: number) => Promise<boolean>, logger?: Logger) {
     this.engine = engine;
+    this.#logger = logger;
     this.#commit = commit;
   }
 
@@ -105,7 +110,16 @@ export class BackupService {
         full = error;
         return true;
       });
-      return act({ engine: this.engine, askedMs, isCurrent, full });
+      const incremental = what === "log";
+      try {
+        const result = await act({ engine: this.engine, askedMs, isCurrent, full });
+        this.#logger?.info({ code: "BACKUP_SERVED", incremental, ms: Date.now() - askedMs }, "served a backup");
+        return result;
+      } catch (error) {
+        const reason = (error as Error).message;
+        this.#logger?.info({ code: "BACKUP_NOT_SERVED", incremental, reason }, "a backup was refused or aborted");
+        throw error;
+      }
     });
   }
 }
@@ -132,9 +146,10 @@ class SerialQueue {
 }
 
 /** The caller holds the directory's lock, so a socket that exists already belongs to a dead server. */
-export async function openControl(directory: string, backups: BackupService): Promise<Control> {
+export async function openControl(directory: string, backups: BackupService, drain?: Drain): Promise<Control> {
   const underWay = new Set<Promise<void>>();
   const server = createServer((asked, answer) => {
+    if (asked.url === DRAIN_PATH) return answerDrain(drain, asked, answer);
     void answerBackup(backups, asked, answer, (streaming) => {
       // The engine must stay open until these end. Callers that still wait in the queue or for a leader find the
       // connection closed.
@@ -169,6 +184,16 @@ export async function openControl(directory: string, backups: BackupService): Pr
   };
 }
 
+/** POST begins a drain, and DELETE undoes it. The answer is its state. */
+function answerDrain(drain: Drain | undefined, { method }: IncomingMessage, answer: ServerResponse): void {
+  if (method === "DELETE") drain?.undo();
+  const obstacle = drain === undefined ? NO_DRAIN : method === "POST" ? drain.begin() : undefined;
+  if (obstacle === undefined) answer.writeHead(200, JSON_TYPE).end(JSON.stringify(drain?.state));
+  else refuse(answer, 409, "FAILED", obstacle);
+}
+
+const NO_DRAIN = "The running server cannot be drained: it is of an earlier release, or still follows ZooKeeper.";
+
 /** @param tracked - Is called with the work that reads the engine. */
 async function answerBackup(
   backups: BackupService,
@@ -181,13 +206,15 @@ async function answerBackup(
   try {
     await backups.serve(
       (given) => {
-        if (answer.destroyed) return Promise.resolve();
+        if (answer.destroyed) throw new Refusal("The caller has gone.");
         answer.setTimeout(STALLED_MS, () => answer.destroy());
         return tracked(pathname === "/snapshot" ? streamSnapshot(given, answer) : streamBackup(given, after, answer));
       },
       after === undefined ? "state" : "log",
     );
   } catch (error) {
+    // The trailer has reported the error.
+    if (answer.writableEnded) return;
     if (answer.headersSent || answer.destroyed) answer.destroy();
     else if (error instanceof BackupError) refuse(answer, 409, error.code, error.message);
     else refuse(answer, error instanceof Refusal ? 503 : 500, "FAILED", (error as Error).message);
@@ -209,19 +236,22 @@ async function streamBackup(
   const first = await chunks.next();
   answer.writeHead(200, BYTES);
   if (first.done !== true) answer.write(first.value);
-  await pipeline(Readable.from(withFailureTrailer(chunks, answer), { objectMode: false }), answer);
+  await send(chunks, answer);
 }
 
-/** Passes the bytes on. An error ends the stream, and is reported in the trailer. */
-async function* withFailureTrailer(
-  chunks: AsyncIterable<Uint8Array>,
-  answer: ServerResponse,
-): AsyncGenerator<Uint8Array> {
-  try {
-    yield* chunks;
-  } catch (error) {
-    answer.addTrailers({ [FAILURE]: encodeURIComponent((error as Error).message) });
+/** Passes the bytes on. An error ends the stream, and is reported in the trailer before it is thrown. */
+async function send(chunks: AsyncIterable<Uint8Array>, answer: ServerResponse): Promise<void> {
+  let failure: Error | undefined;
+  async function* untilFailure(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* chunks;
+    } catch (error) {
+      failure = error as Error;
+      answer.addTrailers({ [FAILURE]: encodeURIComponent(failure.message) });
+    }
   }
+  await pipeline(Readable.from(untilFailure(), { objectMode: false }), answer);
+  if (failure !== undefined) throw failure;
 }
 
 /** Sends the state in ZooKeeper's format. */
@@ -232,19 +262,17 @@ async function streamSnapshot(job: BackupJob, answer: ServerResponse): Promise<v
   try {
     const facts = { last_zxid: `0x${zxidOf(snapshot.applied).toString(16)}`, epoch: engine.meta.acceptedEpoch };
     answer.writeHead(200, { ...BYTES, ...facts });
-    await pipeline(
-      Readable.from(withFailureTrailer(writeSnapshot(snapshot, { digest: false }), answer), { objectMode: false }),
-      answer,
-    );
+    await send(writeSnapshot(snapshot, { digest: false }), answer);
   } finally {
     snapshot.close();
   }
 }
 
 const BYTES = { "content-type": "application/octet-stream" };
+const JSON_TYPE = { "content-type": "application/json" };
 
 function refuse(answer: ServerResponse, status: number, code: string, message: string): void {
-  answer.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify({ code, message }));
+  answer.writeHead(status, JSON_TYPE).end(JSON.stringify({ code, message }));
 }
 
 /**
@@ -287,6 +315,17 @@ export async function askForSnapshot(directory: string, signal?: AbortSignal): P
   return { bytes, zxid: BigInt(`${zxid}`), epoch: Number(epoch), close: async () => void bytes.destroy() };
 }
 
+/** Asks the running server for the state of its drain. See {@link answerDrain}. @throws {@link Refusal} */
+export async function askForDrain(directory: string, method: string, signal?: AbortSignal): Promise<DrainState> {
+  const answer = await ask(directory, DRAIN_PATH, ACKNOWLEDGED_MS, signal, method);
+  if (answer === undefined)
+    throw new Refusal(`No server is running on ${directory}. Name its data directory with --config or --data-dir.`);
+  if (answer.headers["content-type"] === JSON_TYPE["content-type"]) return (await json(answer)) as DrainState;
+  // An earlier release answers every path with a backup.
+  answer.destroy();
+  throw new Refusal(NO_DRAIN);
+}
+
 /** Whether a server has the directory open. */
 export async function isServed(directory: string): Promise<boolean> {
   const connected = (path: string): Promise<boolean> =>
@@ -302,6 +341,7 @@ async function ask(
   path: string,
   timeoutMs: number,
   signal?: AbortSignal,
+  method = "GET",
 ): Promise<IncomingMessage | undefined> {
   let answer: IncomingMessage;
   try {
@@ -312,7 +352,7 @@ async function ask(
         new Promise<IncomingMessage>((resolve, reject) => {
           let begun: IncomingMessage | undefined;
           // A pooled connection could lead to another server, since a socket's path may name a reused descriptor.
-          const options = { socketPath, path, signal, agent: false, headers: { expect: "100-continue" } };
+          const options = { socketPath, path, method, signal, agent: false, headers: { expect: "100-continue" } };
           const asked = request(options, (message) => {
             begun = message;
             asked.setTimeout(timeoutMs);

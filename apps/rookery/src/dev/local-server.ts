@@ -91,7 +91,8 @@ export class LocalServer {
     // This program chooses the server's settings, so variables with settings are not passed on. The process has a group
     // of its own, so that Ctrl+C reaches it only through this program, and once.
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("ROOKERY_"));
-    const env = { ...Object.fromEntries(inherited), [DEV_VARIABLE]: "1" };
+    // This program prints the changes of roles itself, so the servers log only problems.
+    const env = { ...Object.fromEntries(inherited), [DEV_VARIABLE]: "1", ROOKERY_LOG_LEVEL: "warn" };
     const child = spawn(program, words, { env, detached: true, stdio: ["ignore", "ignore", "pipe", "ipc"] });
     this.#child = child;
     this.#state = "running";

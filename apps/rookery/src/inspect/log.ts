@@ -20,8 +20,14 @@ export interface LogFilter {
   readonly toMs: number | undefined;
 }
 
-export async function* log(path: string, filter: LogFilter, json: boolean, keys?: Keys): AsyncGenerator<string, void> {
-  for await (const transaction of transactionsAt(path, keys)) {
+export async function* log(
+  path: string,
+  filter: LogFilter,
+  json: boolean,
+  keys?: Keys,
+  note?: (text: string) => void,
+): AsyncGenerator<string, void> {
+  for await (const transaction of transactionsAt(path, keys, note)) {
     if (matchesFilter(transaction, filter)) yield json ? JSON.stringify(transaction) : lineOf(transaction);
   }
 }

@@ -1,7 +1,7 @@
 /** Finds out what a path holds: data of Rookery's or of ZooKeeper's, in a directory or in one file of it. */
-import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from "node:fs";
+import { closeSync, createReadStream, existsSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { Contents } from "@rookery/backup";
+import { BackupDirectory, type Contents } from "@rookery/backup";
 import {
   contentsOfBackup,
   contentsOfState,
@@ -9,6 +9,7 @@ import {
   type DescribedTransaction,
   describeEntry,
   describeZooKeeper,
+  entriesOfDirectory,
   readBlocks,
   readLog,
   readSnapshot,
@@ -17,15 +18,15 @@ import {
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { LogEntry } from "@rookery/storage";
 import { readStoredLog } from "@rookery/storage-lmdb/internal";
-import { isBucket, type Keys, partAt } from "../backup/location.ts";
+import { IS_BACKUP, isBucket, isDirectoryName, type Keys, partAt, storeAt } from "../backup/location.ts";
 import { engineNameIn } from "../engine.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { readStopped } from "../stored-data/source.ts";
 
-type Kind = "data" | "backup" | "zookeeper" | "zookeeper snapshot" | "zookeeper log";
+type Kind = "data" | "backup" | "backups" | "zookeeper" | "zookeeper snapshot" | "zookeeper log";
 
-function kindOf(path: string): Kind {
-  if (isBucket(path)) return "backup";
+async function kindOf(path: string): Promise<Kind> {
+  if (isBucket(path)) return (await isDirectoryName(path)) ? "backups" : "backup";
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new Refusal(`${path} does not exist.`);
   if (!found.isDirectory()) {
@@ -36,7 +37,8 @@ function kindOf(path: string): Kind {
   }
   if (engineNameIn(path) !== undefined) return "data";
   if (existsSync(join(path, "version-2")) || basename(path) === "version-2") return "zookeeper";
-  throw new Refusal(`${path} is neither a Rookery nor a ZooKeeper data directory.`);
+  if (readdirSync(path).some((name) => IS_BACKUP.test(name))) return "backups";
+  throw new Refusal(`${path} is neither a Rookery nor a ZooKeeper data directory, and has no backups.`);
 }
 
 /** The first four bytes, by which ZooKeeper's files are known. */
@@ -56,7 +58,7 @@ export async function withContents<T>(
   use: (contents: Contents) => Promise<T>,
   keys: Keys = {},
 ): Promise<T> {
-  switch (kindOf(path)) {
+  switch (await kindOf(path)) {
     case "data": {
       const engine = await readStopped(path);
       const snapshot = engine.state.snapshot();
@@ -69,6 +71,8 @@ export async function withContents<T>(
     }
     case "backup":
       return use(await contentsOfBackup(partAt(path, keys)));
+    case "backups":
+      throw new Refusal(`${path} is a backup directory: name one of its full backups.`);
     case "zookeeper":
       return use(contentsOfZooKeeper((await readZooKeeper({ dataDir: path })).tree));
     case "zookeeper snapshot":
@@ -78,9 +82,13 @@ export async function withContents<T>(
   }
 }
 
-/** The transactions at `path`, oldest first. */
-export async function* transactionsAt(path: string, keys: Keys = {}): AsyncGenerator<DescribedTransaction, void> {
-  switch (kindOf(path)) {
+/** The transactions at `path`, oldest first. @param note - Receives the gaps of a backup directory. */
+export async function* transactionsAt(
+  path: string,
+  keys: Keys = {},
+  note: (text: string) => void = () => {},
+): AsyncGenerator<DescribedTransaction, void> {
+  switch (await kindOf(path)) {
     case "data":
       for await (const entry of entriesIn(path)) yield describeEntry(entry);
       return;
@@ -90,6 +98,10 @@ export async function* transactionsAt(path: string, keys: Keys = {}): AsyncGener
           throw new Refusal(`${path} is a full backup, which holds a state: rookery state ${path}`);
         if (block.type === "entries") yield* block.entries.map(describeEntry);
       }
+      return;
+    case "backups":
+      for await (const entry of entriesOfDirectory(new BackupDirectory(await storeAt(path, keys)), note))
+        yield describeEntry(entry);
       return;
     case "zookeeper log":
       for await (const transaction of readLog(createReadStream(path), path)) yield describeZooKeeper(transaction);

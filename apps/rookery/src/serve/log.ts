@@ -4,11 +4,12 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { AuditSinkOptions } from "@rookery/server/internal";
-import { type Logger, pino, stdTimeFunctions } from "pino";
+import { type Logger, type LoggerOptions, pino, stdTimeFunctions } from "pino";
 import { redirectStandardError } from "../standard-streams.ts";
 import { reportExitRecord, saveExitRecord } from "./exit-record.ts";
 import { LogBacklog } from "./log-backlog.ts";
 import { standardError } from "./log-destination.ts";
+import { LogRate } from "./log-rate.ts";
 import { type Clock, LogWriter } from "./log-writer.ts";
 
 /** The exit codes after a second SIGINT or SIGTERM, with which an operator asks not to wait. */
@@ -58,7 +59,21 @@ let output: Output | undefined;
 
 export function openLog(level: string): Logger {
   output ??= new Output();
-  return loggerOn(output, level);
+  const rate = new LogRate(CLOCK, (event, suppressed) =>
+    logger.warn(
+      { code: "LOG_LINES_SUPPRESSED", event, suppressed },
+      "an event was too frequent to log each occurrence",
+    ),
+  );
+  const logger: Logger = loggerOn(output, level, {
+    logMethod(line, write, lineLevel) {
+      const isBounded = lineLevel === logger.levels.values.info && !logger.isLevelEnabled("debug");
+      if (!isBounded || rate.admits(`${(line[0] as { readonly code?: string }).code}`)) write.apply(this, line);
+    },
+  });
+  // This must come before the output's last flush.
+  process.prependOnceListener("exit", () => rate.flush());
+  return logger;
 }
 
 /** Where an audit log without a file goes. */
@@ -84,9 +99,9 @@ export async function keepExitReasonIn(directory: string, logger: Logger): Promi
   await reportExitRecord(directory, logger, () => writer.drained());
 }
 
-function loggerOn(stream: { write(line: string): void }, level: string): Logger {
+function loggerOn(stream: { write(line: string): void }, level: string, hooks: LoggerOptions["hooks"] = {}): Logger {
   const formatters = { level: (label: string) => ({ level: label }) };
-  return pino({ level, base: { pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters }, stream);
+  return pino({ level, base: { pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters, hooks }, stream);
 }
 
 function droppedLine(lost: number): string {

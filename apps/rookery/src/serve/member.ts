@@ -16,6 +16,7 @@ import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
 import { auditServerEvent, openAudit } from "./audit.ts";
 import { includeInReports } from "./diagnostics.ts";
+import { JaasReloader } from "./jaas-reloader.ts";
 import { keepExitReasonIn } from "./log.ts";
 import { loadProviders } from "./providers.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
@@ -51,10 +52,11 @@ export async function serveMember(
   const { values, ensemble } = configuration;
   const directory = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
   const options = toOptions(values);
-  const { sasl, peers, providers } = configuration.logins;
+  const jaas = new JaasReloader(configuration.logins, logger);
+  const { sasl, peers } = jaas.secrets;
   let authenticationProviders: readonly AuthenticationProvider[];
   try {
-    authenticationProviders = await loadProviders(providers);
+    authenticationProviders = await loadProviders(configuration.logins.providers);
   } catch (error) {
     printError(sentence(error));
     return INVALID_INVOCATION;
@@ -92,6 +94,7 @@ export async function serveMember(
     standaloneSources: ensemble === undefined && takeover === undefined ? configuration.sources : undefined,
     onStarted,
   };
+  const stopReloading = jaas.start();
   try {
     // A server whose data is replaced stops, and starts again in the same process.
     let ended: number | Replacement | undefined;
@@ -99,6 +102,7 @@ export async function serveMember(
       ended = await runOnce(directory, { ...options, server }, own, logger, context, ended);
     return ended;
   } finally {
+    stopReloading();
     await admin.stop();
     await audit?.close();
   }
@@ -180,8 +184,8 @@ async function runOnce(
     onStarted?.(server, engine);
     includeInReports(server);
     if (standaloneSources !== undefined) await answerOldServers(started, engine, standaloneSources, logger);
-    const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs));
-    control = await openControl(directory, backups).catch((error: Error) => {
+    const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs), logger);
+    control = await openControl(directory, backups, started.drain).catch((error: Error) => {
       logger.warn(
         { code: "CONTROL_SOCKET_FAILED", error: error.message },
         "cannot open the control socket; online backups are unavailable",

@@ -21,8 +21,16 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(await ask(server.port, "ruok")).toBe("imok");
     server.child.kill("SIGTERM");
     expect(await server.ended).toEqual({ code: 0, signal: null });
-    // The server logs nothing by default.
-    expect(server.problems()).toBe("");
+    // A healthy server logs only its start and its stop.
+    expect(server.problems().match(/(?<="code":")\w+/g)).toEqual([
+      "HTTP_PORT_OPEN",
+      "STORAGE_CREATED",
+      "STORAGE_READY",
+      "ROLE_CHANGED",
+      "SERVER_STARTED",
+      "SERVER_STOPPING",
+      "SERVER_STOPPED",
+    ]);
     expect(existsSync(join(at.directory, "data"))).toBe(true);
   });
 

@@ -91,7 +91,7 @@ export const OPERATION = {
     group: "Operation",
     protection: "none",
     to: "program",
-    fallback: "warn",
+    fallback: "info",
     help: "Minimum log level, in any case. Logback's TRACE means debug, and OFF silent. Logs are JSON on standard error.",
     ours: true,
   }),
