@@ -44,6 +44,20 @@ describe("a drained server", () => {
     await cluster.open(sid);
   });
 
+  // kills mutation: drain-moves-busy-clients
+  it("a drained server closes idle connections first, and a busy one within 10 s", async () => {
+    const cluster = await reporting();
+    const [sid = 0] = cluster.followers;
+    const [busy, idle] = [await cluster.open(sid, { timeoutMs: 20_000 }), await cluster.open(sid)];
+    cluster.network.pass = (message) => (message.type === "forward" ? undefined : message);
+    await cluster.ask(busy, requests.multi(1, { type: "create", path: "/unanswered" }));
+    cluster.member(sid).drainer.begin();
+    await cluster.advance(5000);
+    expect([busy.closed, idle.closed]).toEqual(["", "destroyed"]);
+    await cluster.advance(5200);
+    expect(busy.closed).toBe("destroyed");
+  });
+
   it("a drained server keeps the sessions of its admin port", async () => {
     const cluster = await reporting();
     const member = cluster.member(cluster.followers[0] ?? 0);
