@@ -45,7 +45,7 @@ const draw: fc.Arbitrary<Draw> = fc.record({
 
 function askOf({ kind, path: n, small, data: length }: Draw): Ask {
   const path = (n % 4 === 0 ? QUOTAS[(n >> 2) % QUOTAS.length] : PATHS[n % PATHS.length]) as string;
-  const limits = path.endsWith("_limits") ? bytes(`count=${small},bytes=${length}`) : undefined;
+  const limits = /_(limits|stats)$/.test(path) ? bytes(`count=${small},bytes=${length}`) : undefined;
   const data = limits ?? (length === 0 ? null : Buffer.alloc(length - 1, small));
   const acl = LISTS[small % LISTS.length] as readonly RequestedAcl[];
   const choice = kind % 12;

@@ -2,7 +2,6 @@
 
 import { describe, expect } from "vitest";
 import type { Client } from "../src/client.ts";
-import { differs } from "../src/differences.ts";
 import { testOn } from "../src/fixtures.ts";
 import {
   create,
@@ -148,17 +147,11 @@ describe("an enforced quota", () => {
     expect(await c.err(create(`${root}/a`))).toBe("OK");
   });
 
-  test("Q8 limits that cannot be read are refused, or make writes a MARSHALLINGERROR", async ({ c, root }) => {
+  test("Q8 malformed limits are refused", async ({ c, root }) => {
     await limit(c, root, "count=5,bytes=100");
-    const err = await c.err(setData(`/zookeeper/quota${root}/zookeeper_limits`, "garbage"));
-    // An observer's writes are decided by ZooKeeper.
-    expect(err).toBe(
-      differs("malformed-quota", { zookeeper: "BADARGUMENTS", rookery: OBSERVES ? "BADARGUMENTS" : "OK" }),
-    );
-    if (err !== "OK") return;
-    expect(await c.err(create(`${root}/a`))).toBe("MARSHALLINGERROR");
-    await c.ok(remove(`/zookeeper/quota${root}/zookeeper_limits`));
-    expect(await c.err(create(`${root}/a`))).toBe("OK");
+    for (const data of ["garbage", "count=", "=1", "count=1.5", ",count=1", "count=9223372036854775808"])
+      expect(await c.err(setData(`/zookeeper/quota${root}/zookeeper_limits`, data)), data).toBe("BADARGUMENTS");
+    await c.ok(create(`${root}/a`));
   });
 
   test("the longest of nested quotas counts alone", async ({ c, root }) => {

@@ -34,7 +34,7 @@ import { isLongClose } from "../store/fetching.ts";
 import { parentOf, type Tree } from "../tree.ts";
 import { KIND, type Kind, Speculation, STAT, type Znode } from "../znode.ts";
 import { readPin } from "./pin.ts";
-import { isRootQuota, type OnQuota } from "./quotas.ts";
+import { isMalformedQuota, isRootQuota, type OnQuota } from "./quotas.ts";
 import {
   type Change,
   type CreateChange,
@@ -358,7 +358,8 @@ export class Preparer {
     if (held !== undefined && this.seen(held).exists) return ErrorCode.NODEEXISTS;
     if (pathProblem(full) !== undefined) return ErrorCode.BADARGUMENTS;
     if (above.kind === KIND.ephemeral) return ErrorCode.NOCHILDRENFOREPHEMERALS;
-    if (isRootQuota(full) || this.isInvalidData(full, data)) return ErrorCode.BADARGUMENTS;
+    if (isRootQuota(full) || isMalformedQuota(full, data) || this.isInvalidData(full, data))
+      return ErrorCode.BADARGUMENTS;
     const quota = this.quota(full, 1, data === null ? 0 : data.length);
     if (quota !== ErrorCode.OK) return quota;
 
@@ -421,6 +422,7 @@ export class Preparer {
       return pathProblem(path) === undefined ? ErrorCode.NONODE : ErrorCode.BADARGUMENTS;
     }
     if (!permits(seen.acl, Permission.WRITE, who.identities, this.config, path)) return ErrorCode.NOAUTH;
+    if (isMalformedQuota(path, data)) return ErrorCode.BADARGUMENTS;
     if (this.config.enforceQuota) {
       const quota = this.quota(path, 0, (data === null ? 0 : data.length) - (node.exists ? node.dataLength : 0));
       if (quota !== ErrorCode.OK) return quota;

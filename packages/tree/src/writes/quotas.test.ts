@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Ask, bytes, Member } from "../../test/member.ts";
+import { type Ask, bytes, Member, requester } from "../../test/member.ts";
 
 const STATS = "/zookeeper/quota/app/zookeeper_stats";
 const LIMITS = "/zookeeper/quota/app/zookeeper_limits";
@@ -11,7 +11,7 @@ function limited(limits: string | null, config = { enforceQuota: true }): Member
   member.do({ op: "create", path: "/app", data: bytes("12345") });
   member.do({ op: "create", path: "/zookeeper/quota/app" });
   if (limits !== null) member.do({ op: "create", path: LIMITS, data: bytes(limits) });
-  member.do({ op: "create", path: STATS, data: bytes("junk") });
+  member.do({ op: "create", path: STATS, data: bytes("count=77") });
   return member;
 }
 
@@ -91,23 +91,49 @@ describe("a quota", () => {
     expect([...member.tree.quotas.report()]).toEqual([]);
   });
 
-  it.each(["garbage", "count", "count=x", "count=1.5", "count=99999999999999999999", ",count=1", "count=1,bytes"])(
-    "Q8: a quota fails checked writes when its limits are %j",
-    (limits) => {
-      const member = limited(limits);
-      expect(code(member, { op: "create", path: "/app/a" })).toBe(-5);
-      expect(code(member, { op: "create", path: "/elsewhere" })).toBe(0);
-      expect(code(member, { op: "setData", path: LIMITS, data: bytes("count=-1") })).toBe(0);
-      expect(code(member, { op: "create", path: "/app/a" })).toBe(0);
-    },
-  );
+  it.each([
+    "garbage",
+    "count",
+    "count=",
+    "=1",
+    "count=x",
+    "count=1.5",
+    "count=5 ",
+    "count=9223372036854775808",
+    ",count=1",
+    "count=1,bytes",
+  ])("Q8: %j is refused as the limits or the usage of a quota", (text) => {
+    const member = limited("count=5", { enforceQuota: false });
+    const data = bytes(text);
+    member.do({ op: "create", path: "/zookeeper/quota/new" });
+    for (const path of [LIMITS, STATS]) {
+      expect(code(member, { op: "setData", path, data })).toBe(-8);
+      expect(code(member, { op: "create", path: path.replace("app", "new"), data })).toBe(-8);
+    }
+    expect(code(member, { op: "create", path: "/app/zookeeper_limits", data })).toBe(0);
+  });
 
-  it.each(["", "count=", "count==1", "bytes=-1=;;,countHardLimit=2,", "countHardLimit=+2", "other=1"])(
-    "a quota takes %j for limits that allow two znodes",
-    (limits) => {
-      expect(code(limited(limits), { op: "create", path: "/app/a" })).toBe(0);
-    },
-  );
+  it("a malformed entry that an earlier release has stored is ignored, and the other limits hold", () => {
+    const member = limited("count=5");
+    const { transaction } = member.propose({ op: "setData", path: LIMITS, data: bytes("count=5") }, requester(1n));
+    Object.assign(transaction.change, { data: bytes("count=many,countHardLimit=2") });
+    member.applyAll();
+    expect(member.data(LIMITS)).toBe("count=many,countHardLimit=2");
+    expect(["/app/a", "/app/b"].map((path) => code(member, { op: "create", path }))).toEqual([0, -125]);
+  });
+
+  it.each([
+    "",
+    "count==1",
+    "byteHardLimit=9223372036854775807",
+    "bytes=-1=;;,countHardLimit=2,",
+    "countHardLimit=+2",
+    "other=1",
+  ])("a quota takes %j for limits that allow two znodes", (limits) => {
+    const member = limited(limits);
+    expect(member.data(LIMITS)).toBe(limits);
+    expect(code(member, { op: "create", path: "/app/a" })).toBe(0);
+  });
 
   it("a quota limits the longest path that has one, and counts there alone", () => {
     const member = limited("countHardLimit=2");

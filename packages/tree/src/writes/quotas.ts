@@ -12,10 +12,9 @@ const ROOT = "/zookeeper/quota";
 const LIMITS = "/zookeeper_limits";
 const STATS = "/zookeeper_stats";
 
-/** −1 means no limit. If the limits are `malformed`, writes that are checked against them fail. */
+/** −1 means no limit. */
 interface Limits {
   readonly path: string;
-  readonly malformed: boolean;
   readonly count: number;
   readonly bytes: number;
   readonly hardCount: number;
@@ -108,7 +107,6 @@ export class Quotas {
     const limited = limits.path;
     const stats = this.tree.find(ROOT + limited + STATS);
     if (stats === undefined) return ErrorCode.OK;
-    if (limits.malformed) return ErrorCode.MARSHALLINGERROR;
     const usage = parseUsage(stats);
     if (addedCount !== 0 && over(usage.count + addedCount, limits.count, limits.hardCount)) {
       onQuota(limited, "count", limits.hardCount > -1 ? limits.hardCount : limits.count, limits.hardCount > -1);
@@ -182,6 +180,11 @@ export function isRootQuota(path: string): boolean {
   return path === ROOT + LIMITS || path === ROOT + STATS;
 }
 
+/** Whether `path` would hold limits or usage, and the data is neither. */
+export function isMalformedQuota(path: string, data: Uint8Array | null): boolean {
+  return (limitedBy(path, LIMITS) ?? limitedBy(path, STATS)) !== undefined && entriesOf(data).includes(undefined);
+}
+
 function limitedBy(path: string, suffix: string): string | undefined {
   if (!path.endsWith(suffix) || !path.startsWith(`${ROOT}/`)) return undefined;
   const limited = path.slice(ROOT.length, path.length - suffix.length);
@@ -193,12 +196,28 @@ function over(usage: number, soft: number, hard: number): boolean {
   return limit > -1 && usage > limit;
 }
 
+/**
+ * The `key=value` entries between runs of "," and ";". An entry is undefined unless its value is an integer of 64 bits.
+ * A second "=" ends the value, and an empty one before it means −1. Source: ZooKeeper 3.10, StatsTrack.
+ */
+function entriesOf(data: Uint8Array | null): ([key: string, value: number] | undefined)[] {
+  const entries = Buffer.from(data ?? [])
+    .toString()
+    .split(/[,;]+/);
+  if (entries.at(-1) === "") entries.pop();
+  return entries.map((entry) => {
+    const [, key, digits = "-1"] = /^([^=]+)=(?:([+-]?\d{1,19})(?:=|$)|=+[^=])/.exec(entry) ?? [];
+    return key !== undefined && BigInt.asIntN(64, BigInt(digits)) === BigInt(digits)
+      ? [key, Number(digits)]
+      : undefined;
+  });
+}
+
+/** Earlier releases and ZooKeeper 3.9 have stored malformed entries. These are ignored, as in ZooKeeper 3.10. */
 function parseLimits(path: string, node: Znode): Limits {
-  const pairs = parsePairs(node.data()?.toString("utf8") ?? "");
-  if (pairs === undefined) return { path, malformed: true, count: -1, bytes: -1, hardCount: -1, hardBytes: -1 };
+  const pairs = new Map(entriesOf(node.data()).filter((entry) => entry !== undefined));
   return {
     path,
-    malformed: false,
     count: pairs.get("count") ?? -1,
     bytes: pairs.get("bytes") ?? -1,
     hardCount: pairs.get("countHardLimit") ?? -1,
@@ -211,12 +230,12 @@ function parseUsage(stats: Znode): { readonly count: number; readonly bytes: num
   return { count: pairs?.get("count") ?? 0, bytes: pairs?.get("bytes") ?? 0 };
 }
 
-/** From here on a limit does not fit into 64 bits. */
-const LIMIT_MAX = 2 ** 63;
+/** From here on a number does not fit into 64 bits. */
+const USAGE_MAX = 2 ** 63;
 
 /**
- * Reads `key=value` pairs between runs of "," and ";". An empty value means −1. The result is undefined if a part is
- * not a pair or its value is not an integer of 64 bits. Source: ZooKeeper HEAD, StatsTrack.
+ * Reads a usage, which is undefined if any part of it is malformed. Every server rewrites the usage itself, so this must
+ * read stored data exactly as earlier releases do.
  */
 function parsePairs(text: string): Map<string, number> | undefined {
   const pairs = new Map<string, number>();
@@ -224,7 +243,7 @@ function parsePairs(text: string): Map<string, number> | undefined {
   for (const pair of text.replace(/[,;]+$/, "").split(/[,;]+/)) {
     const [key, value] = pair.split("=", 2);
     if (key === undefined || value === undefined) return undefined;
-    if (value !== "" && (!/^[+-]?\d{1,19}$/.test(value) || Math.abs(Number(value)) >= LIMIT_MAX)) return undefined;
+    if (value !== "" && (!/^[+-]?\d{1,19}$/.test(value) || Math.abs(Number(value)) >= USAGE_MAX)) return undefined;
     pairs.set(key, value === "" ? -1 : Number(value));
   }
   return pairs;
