@@ -53,9 +53,6 @@ describe("text from Windows", () => {
   it.each<[string, (text: string) => Buffer]>([
     ["UTF-8", (text) => Buffer.from(text)],
     ["UTF-8 with a mark", (text) => Buffer.from(`\ufeff${text}`)],
-    ["UTF-16LE", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
-    ["UTF-16BE", (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
-    ["Windows-1252", (text) => Buffer.from(text.replace("€", "\x80"), "latin1")],
   ])("saving text changes only the edited part, in %s", (_, stored) => {
     const before = stored('{\r\n\t"größe": "5 €"\r\n}\r\n');
     expect(bestForm(fromBytes(before))).toBe("JSON");
@@ -72,8 +69,9 @@ describe("text from Windows", () => {
     expect(after((text) => text.replace("d\n", ""))).toBe("a\r\n\nb\r\n\r\nc\r\re");
   });
 
-  it("saving text fails for a character that its encoding lacks", () => {
-    expect(() => edited(Buffer.from("café", "latin1"), () => "чай")).toThrow("Windows-1252, which has no “ч”");
+  it("text that is not UTF-8 is shown as binary", () => {
+    for (const data of [Buffer.from("café", "latin1"), Buffer.from("\ufeffcafé", "utf16le")])
+      expect(bestForm(fromBytes(data))).toBe("hex");
   });
 
   it("binary data is not mistaken for text", () => {

@@ -125,7 +125,7 @@ export function excerptOf(data: Bytes | undefined, form: Form = "text"): string 
 }
 
 /**
- * @param before - The stored data. Its encoding and line ends are kept.
+ * @param before - The stored data. Its byte order mark and line ends are kept.
  * @throws Error with a message for the user.
  */
 export function fromEditorText(text: string, form: Form, before?: Bytes): Bytes {
