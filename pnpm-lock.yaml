@@ -12,6 +12,9 @@ catalogs:
     '@aws-sdk/credential-provider-node':
       specifier: 3.973.2
       version: 3.973.2
+    '@exodus/bytes':
+      specifier: 1.16.0
+      version: 1.16.0
     '@microsoft/api-extractor':
       specifier: 7.60.1
       version: 7.60.1
@@ -138,6 +141,9 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
+      '@exodus/bytes':
+        specifier: 1.16.0
+        version: 1.16.0(@noble/hashes@2.5.1)
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -553,6 +559,9 @@ importers:
 
   packages/config:
     dependencies:
+      '@rookery/credentials':
+        specifier: workspace:*
+        version: link:../credentials
       '@rookery/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -618,6 +627,9 @@ importers:
 
   packages/credentials:
     devDependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -1627,6 +1639,15 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@gerrit0/mini-shiki@3.23.0':
     resolution: {integrity: sha512-bEMORlG0cqdjVyCEuU0cDQbORWX+kYCeo0kV1lbxF5bt4r7SID2l9bqsxJEM0zndaxpOUT7riCyIVEuqq/Ynxg==}
@@ -4354,6 +4375,10 @@ snapshots:
 
   '@esbuild/win32-x64@0.27.7':
     optional: true
+
+  '@exodus/bytes@1.16.0(@noble/hashes@2.5.1)':
+    optionalDependencies:
+      '@noble/hashes': 2.5.1
 
   '@gerrit0/mini-shiki@3.23.0':
     dependencies:

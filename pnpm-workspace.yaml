@@ -7,6 +7,7 @@ catalog:
   "@arethetypeswrong/core": 0.18.5
   # Bundled into the binary. Releases from January 2027 on need Node 22.
   "@aws-sdk/credential-provider-node": 3.973.2
+  "@exodus/bytes": 1.16.0
   "@microsoft/api-extractor": 7.60.1
   "@types/node": 20.19.43
   "@types/node-zookeeper-client": 1.1.0

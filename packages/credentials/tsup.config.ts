@@ -1,3 +1,4 @@
+import { copyFile } from "node:fs/promises";
 import { defineConfig } from "tsup";
 
 export default defineConfig({
@@ -6,4 +7,6 @@ export default defineConfig({
   target: "es2022",
   sourcemap: true,
   clean: true,
+  // The decoder is bundled, because it is only an ES module, and the test server is also built as CommonJS.
+  onSuccess: () => copyFile("node_modules/@exodus/bytes/LICENSE", "dist/THIRD-PARTY-exodus-bytes.txt"),
 });

@@ -22,7 +22,7 @@ export default defineConfig([
     target: "es2022",
     sourcemap: true,
     plugins: [KEEP_CONST],
-    clean: ["!**/*.{cjs,cts}", "!**/THIRD-PARTY.txt"],
+    clean: ["!**/*.{cjs,cts}", "!**/THIRD-PARTY*.txt"],
   },
   // For loaders whose `require` cannot load an ES module, such as Jest's. See ARCHITECTURE.md, "Module formats".
   {
@@ -38,6 +38,8 @@ export default defineConfig([
     async onSuccess() {
       await writeFile("dist/testing/index.d.cts", COMMONJS_TYPES);
       await copyFile("node_modules/@rookery/protocol/dist/peer/THIRD-PARTY.txt", "dist/testing/THIRD-PARTY.txt");
+      const license = "THIRD-PARTY-exodus-bytes.txt";
+      await copyFile(`node_modules/@rookery/credentials/dist/${license}`, `dist/testing/${license}`);
     },
   },
 ]);

@@ -55,41 +55,26 @@ zoo_has_bom_or_crlf() {
   LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$1"
 }
 
-# Whether the script $1 has a zero byte, as UTF-16 does, or a CR before the end of a line. Bash misreads such a text,
-# perhaps without an error, and only the server can decode it.
-zoo_needs_decoding() {
-  read -r -d '' _ 2>/dev/null <"$1" || LC_ALL=C grep -qs $'\r.' "$1"
-}
-
-# Asks this very bash, in its present modes. Patterns such as @(a|b) need extglob, and before 5.1, <(...) is a syntax
-# error in POSIX mode.
-zoo_can_be_parsed() {
-  local extglob=+O posix=+o
-  if shopt -q extglob; then extglob=-O; fi
-  if [[ -o posix ]]; then posix=-o; fi
-  # Without pipefail, a file that cannot be read would pass as an empty one.
-  (
-    set -o pipefail
-    tr -d '\r' <"$1" | (exec -a bash "$BASH" -n "$extglob" extglob "$posix" posix)
-  ) 2>/dev/null
+# The scripts are sourced for the variables of zkServer.sh and zkCli.sh, such as ZOO_LOG_DIR. This shell cannot notice all
+# their errors, so a server runs them once more, and decides whether it may start.
+zoo_refuse() {
+  echo "$zoo_file ended the shell, as exit and set -e do. Fix it, or move its settings into zoo.cfg and remove it." >&2
+  exit 2
 }
 
 # The scripts are sourced outside any function or condition. In a function, declare would make their variables local,
 # and in a condition, set -e would have no effect.
-unset ZOOENVDIR
 zoo_directory=$ZOOCFGDIR
-# The scripts that have run or do not exist.
-zoo_done=()
+# A rookery command that a script calls must not run that script again.
+export ZOOENVDIR=$zoo_directory
+trap zoo_refuse EXIT
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
-  # A rookery command that the script calls must not run the script again.
-  export ZOOENVDIR=$zoo_directory
   # As in ZooKeeper, zookeeper-env.sh may set ZOOCFG, and java.env finds the whole path there.
   if [[ $zoo_file == */java.env ]]; then zoo_find_config; fi
   if [ ! -f "$zoo_file" ]; then
     true
   elif zoo_is_untrusted "$zoo_file"; then
     echo "$zoo_file is not run: it belongs to another user, in a directory that everybody can write to." >&2
-    continue
   elif zoo_has_bom_or_crlf "$zoo_file"; then
     # Bash would take a line with a BOM for an unknown command, and print it with its passwords.
     zoo_text=$(LC_ALL=C sed $'s/^\xEF\xBB\xBF//; s/\r$//; s/BASH_SOURCE/zoo_file/g' "$zoo_file") || continue
@@ -101,24 +86,12 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   else
     . "$zoo_file"
   fi
-  zoo_status=$?
-  if [ -f "$zoo_file" ] && zoo_needs_decoding "$zoo_file"; then continue; fi
-  # Bash continues after a file that it cannot read or parse. A script whose last command has failed has the same
-  # status, but has run.
-  if [ "$zoo_status" = 0 ] || zoo_can_be_parsed "$zoo_file"; then
-    zoo_done+=("$zoo_file")
-  fi
 done
+trap - EXIT
 unset zoo_text ZOOENVDIR
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 zoo_find_config
 : "${ZOO_LOG_DIR:=${ZOOBINDIR%/*}/logs}"
 
-# ZOOENVDIR tells the server not to run the scripts again. It is set last, so that after any failure above the server
-# runs them itself, and decides whether it may start.
-if [ ! "$ZOOCFGDIR" -ef "$zoo_directory" ]; then
-  # A script has changed ZOOCFGDIR, so the server runs the scripts of both directories.
-  export -n ZOOCFGDIR
-elif [ "${#zoo_done[@]}" = 2 ]; then
-  export ZOOENVDIR=$zoo_directory
-fi
+# If a script has changed ZOOCFGDIR, the server runs the scripts of both directories.
+[ "$ZOOCFGDIR" -ef "$zoo_directory" ] || export -n ZOOCFGDIR

@@ -4,7 +4,7 @@
 . "$(dirname "$(readlink -f "$0")")/zkEnv.sh"
 # Without a configuration, the server would start with its defaults, which admit everybody.
 # shellcheck disable=SC2181 # with || on the line above, set -e would have no effect in the operator's scripts
-if [ $? != 0 ] && ! zoo_can_be_parsed "$ZOOBINDIR/zkEnv.sh" 2>/dev/null; then
+if [ $? != 0 ] && ! "$BASH" -n "${ZOOBINDIR:-}/zkEnv.sh" 2>/dev/null; then
   echo "Cannot run zkEnv.sh to its end. Correct the error above, or install that file again." >&2
   exit 1
 fi

@@ -1,5 +1,6 @@
 /** A container's inputs, and the plan that an image family derives from them. This module does no I/O. */
 import { removalOf } from "@rookery/config/internal/text";
+import { isUndecoded, NOT_TEXT } from "@rookery/credentials/internal";
 
 /** Invalid input. The message says what to do. */
 export class Refusal extends Error {}
@@ -52,7 +53,7 @@ export class Variables {
 
   get(name: string): string | undefined {
     this.#asked.add(name);
-    return this.#values.get(name)?.replace(/[\r\n]+$/, "");
+    return checkedText(name, this.#values.get(name)?.replace(/[\r\n]+$/, ""));
   }
 
   names(pattern: RegExp): readonly string[] {
@@ -80,6 +81,11 @@ export function refuseIgnoredProtections(variables: Variables): void {
   }
 }
 
+export function checkedText(name: string, text: string | undefined): string | undefined {
+  if (isUndecoded(text ?? "")) throw new Refusal(`${name} ${NOT_TEXT}`);
+  return text;
+}
+
 export function split(text: string | undefined, separator: RegExp): readonly string[] {
   return (text ?? "")
     .split(separator)
@@ -97,7 +103,7 @@ export function wordsOf(name: string, text: string | undefined): { words: string
   const warnings: string[] = [];
   for (const line of split(text, /\n/)) {
     let isComment = false;
-    for (const word of split(line, /\s/)) {
+    for (const word of split(line, /[\t-\r ]/)) {
       isComment ||= /^[#!]/.test(word);
       const key = /^[\w.-]+(?==)/.exec(word)?.[0];
       if (!isComment || key !== undefined) words.push(word);

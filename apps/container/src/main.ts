@@ -7,7 +7,7 @@ import { execFileSync, type StdioOptions, spawn, spawnSync } from "node:child_pr
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseProperties } from "@rookery/config/internal/text";
+import { decodeText, parseProperties, unquoted } from "@rookery/config/internal/text";
 import {
   type Container,
   idOf,
@@ -55,7 +55,9 @@ function prepare(container: Container): void {
   for (const warning of plan.warnings ?? []) report(warning);
 
   const text = configure(plan);
-  refuseRemoved(parseProperties(text).entries.map(({ key }) => key));
+  const { entries, problems } = parseProperties(text);
+  if (problems[0] !== undefined) throw new Refusal(`zoo.cfg, line ${problems[0].line}: ${problems[0].message}`);
+  refuseRemoved(entries.map(({ key }) => key));
   const dataDir = variables.get("ROOKERY_DATA_DIR") ?? valueIn(text, "dataDir");
   if (dataDir === undefined) throw new Refusal(`${join(conf, "zoo.cfg")} does not set dataDir`);
   mkdirSync(dataDir, { recursive: true });
@@ -130,7 +132,7 @@ function tryWrite(path: string, text: string): boolean {
 function resolveServerId(dataDir: string, wanted: string): string {
   const path = join(dataDir, "myid");
   if (!existsSync(path) || read(path) === "") writeFileSync(path, `${wanted}\n`, { flush: true });
-  const myid = `${Number.parseInt(read(path).trim(), 10)}`;
+  const myid = idOf(path, unquoted(read(path).split(/[\r\n]/)[0] ?? "")) as string;
   if (myid !== wanted && wanted !== "1")
     report(`${path} contains ${myid}, which overrides ${wanted} from the environment`);
   return myid;
@@ -144,13 +146,12 @@ function serverIds(text: string): readonly string[] {
 }
 
 function valueIn(text: string, key: string): string | undefined {
-  return (
-    [...text.matchAll(new RegExp(`^\\s*${key}[ \\t]*[=: ][ \\t]*"?(.*?)"?[ \\t]*$`, "gm"))].at(-1)?.[1] || undefined
-  );
+  const entry = parseProperties(text).entries.findLast((each) => each.key === key);
+  return unquoted(entry?.value.trim() ?? "") || undefined;
 }
 
 function read(path: string): string {
-  return readFileSync(path, "utf8");
+  return decodeText(readFileSync(path)).text;
 }
 
 function report(message: string): void {

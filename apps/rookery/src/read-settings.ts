@@ -1,12 +1,12 @@
 /** Hands the files and the environment of this process to `configuration.ts`. */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import type { ConfigurationInput, FileRead, SettingKey, Values } from "@rookery/config";
+import { join } from "node:path";
+import type { ConfigurationInput, FileRead, SettingKey, TextFile, Values } from "@rookery/config";
 import { type Configuration, configure, formatProblems } from "@rookery/config";
 import { CONFIG_VARIABLE, configureSome, likelyMistakeIn, unquoted } from "@rookery/config/internal";
-import { decodeText, type TextFile } from "@rookery/config/internal/text";
-import { REAL_FILES } from "@rookery/credentials/internal";
+import { decodeText, REAL_FILES } from "@rookery/credentials/internal";
 import picocolors from "picocolors";
 import { holdsData } from "./data-directory.ts";
 import { codeOf, colour, printError, REASONS } from "./errors.ts";
@@ -78,7 +78,7 @@ export async function sourcesOf(request: SettingsRequest): Promise<Configuration
     file,
     read: readIfThere,
     list: REAL_FILES.list,
-    holdsData,
+    holdsData: (directory) => holdsData(directory) || existsSync(join(directory, "version-2")),
     isOutsider,
     isServer,
     isMyidOptional,

@@ -345,12 +345,6 @@ describe("ZooKeeper's other keys", () => {
     });
   });
 
-  it("ZooKeeper's keys cause a warning if ignoring them matters", () => {
-    expect(accepted({ file: "dataDir=/data\ndataLogDir=~/log" }).warnings).toEqual([
-      'dataLogDir = "~/log" has no effect: ~ is not expanded here. The log stays where it is (zoo.cfg:2)',
-    ]);
-  });
-
   it("a single server line is accepted, and its client address counts", () => {
     expect(accepted({ file: "server.1=localhost:2888:3888;2183" }).values).toEqual({ clientPort: 2183 });
     expect(accepted({ file: "server.1=localhost:2888:3888" }).withoutEffect).toHaveLength(1);

@@ -4,8 +4,8 @@
  * location and the allowed values. `read-settings.ts` reads the files and the environment.
  */
 
+import { isUndecoded, NOT_TEXT } from "@rookery/credentials/internal";
 import { crossCheck } from "./cross-checks.ts";
-import { checkDataDirectory, checkLogDirectory } from "./data-directory.ts";
 import { checkProtections } from "./incomplete-protections.ts";
 import {
   type Assignment,
@@ -19,6 +19,7 @@ import {
 } from "./input.ts";
 import { resolveSasl, type SaslConfiguration } from "./jaas.ts";
 import { familyOf, isRemoved, misspeltProtection, removedKey, suggestionFor, unknownKey } from "./keys.ts";
+import { checkPaths } from "./paths.ts";
 import { isProtective } from "./protections.ts";
 import { type Ensemble, resolveEnsemble } from "./resolve-ensemble.ts";
 import { Selection } from "./selection.ts";
@@ -83,7 +84,7 @@ function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETT
   const given = new Map(stronger.flatMap((item) => ("type" in item ? [] : [[item.key, item.value]])));
   const isOpen = (key: string) => !given.has(key) && (isPropertyName(key) || isPropertyName(`zookeeper.${key}`));
   const scripts = given.get("ignoreEnvScripts")?.toLowerCase() === "true" ? "ignored" : "run";
-  const jvm = jvmOf(input, keys.some(isOpen) ? scripts : "unneeded", given);
+  const jvm = jvmOf(input, keys.some(isOpen) ? scripts : "unneeded");
   const list = [...fromJvm(input, jvm, given.get("java.security.auth.login.config")), ...stronger];
   return { list, properties: jvm.properties };
 }
@@ -127,14 +128,14 @@ function* settle({ list, properties }: Sources, input: ConfigurationInput): Gene
   const lines: Assignment[] = [];
   for (const heard of list) {
     if ("type" in heard) yield heard;
+    else if (isUndecoded(heard.value)) yield problem({ ...heard, secret: true }, NOT_TEXT);
     else if (isSetting(heard.key)) {
       yield* checkOverriddenProperty(chosen.origins.get(heard.key), heard);
       yield* chosen.offer(heard.key, heard);
     } else if (familyOf(heard.key) !== undefined) lines.push(heard);
     else yield removedKey(heard) ?? classifyOtherKey(heard);
   }
-  yield* checkDataDirectory(input, chosen);
-  yield* checkLogDirectory(chosen);
+  yield* checkPaths(input, chosen);
   const { ensemble, numbered } = yield* resolveEnsemble(input, lines, chosen);
   const logins = yield* resolveSasl(input, chosen, properties, ensemble !== undefined);
   yield* crossCheck(chosen, ensemble !== undefined);

@@ -4,7 +4,6 @@
 
 import type { NumberedKey, SettingKey } from "./settings.ts";
 import type { PropertyEntry } from "./text/properties.ts";
-import type { TextFile } from "./text/text-file.ts";
 
 export interface ConfigurationInput {
   /** Options of the command line by setting; `true` for a flag without a value. */
@@ -17,7 +16,7 @@ export interface ConfigurationInput {
   readonly read: (path: string) => FileRead;
   /** The files in a directory, for `includedir` in krb5.conf. */
   readonly list?: (directory: string) => readonly string[] | undefined;
-  /** Whether a server keeps its data in a directory already. */
+  /** Whether this server or ZooKeeper keeps its data in a directory already. */
   readonly holdsData?: (directory: string) => boolean;
   /** The settings describe other servers, not this process, so `myid` is not read. */
   readonly isOutsider?: boolean | undefined;
@@ -25,6 +24,12 @@ export interface ConfigurationInput {
   readonly isServer?: boolean | undefined;
   /** The command can do without the server's id, so the file `myid` is not looked for. */
   readonly isMyidOptional?: boolean | undefined;
+}
+
+export interface TextFile {
+  readonly text: string;
+  /** The file begins with UTF-8's byte-order mark, which `text` lacks. ZooKeeper takes it for a part of the first key. */
+  readonly hasBom?: true;
 }
 
 export interface NamedFile extends TextFile {
@@ -46,7 +51,7 @@ export interface Assignment {
   /** Such as `zoo.cfg:3`, `flag --tick-time` or `variable ROOKERY_TICK_TIME`. */
   readonly place: string;
   readonly source: Source;
-  /** The value before its quotes were removed. */
+  /** The value as ZooKeeper takes it, if quotes or invisible characters were removed from it. */
   readonly quoted?: string;
   /** The entry of the file that the value comes from. */
   readonly entry?: PropertyEntry;

@@ -1,5 +1,5 @@
 /** What the `rookery` command needs beyond the public interface. It may change in any release. */
-export { likelyMistakeIn, unquoted } from "./as-typed.ts";
+
 export { configureSome } from "./configuration.ts";
 export { dynamicFileOf, keepingTlsAddress, staticTextOf } from "./dynamic-config.ts";
 export { isSecret } from "./input.ts";
@@ -14,3 +14,4 @@ export { CONFIG_VARIABLE, DEV_VARIABLE, fromVariables } from "./sources/environm
 export { fromFile } from "./sources/file.ts";
 export { fromJvm } from "./sources/jvm.ts";
 export { isPropertyName } from "./system-properties.ts";
+export { likelyMistakeIn, unquoted } from "./text/as-typed.ts";

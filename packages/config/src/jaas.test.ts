@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { readerOf } from "../test/files.ts";
 import { configure } from "./configuration.ts";
 import { formatConfiguration } from "./report.ts";
-import { systemProperties } from "./text/jvm-flags.ts";
+import { propertyOf, wordsOf } from "./text/jvm-flags.ts";
 
 const DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule";
 const KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
@@ -215,7 +215,7 @@ describe("authentication providers and super users", () => {
 
 describe("a JVM's flags", () => {
   it("JVM flags are split and unquoted as by a shell", () => {
-    expect(systemProperties(`-Xmx1g -Da=1 "-Db=two words" -Dc='3 4' -Dd -De=x=y`)).toEqual([
+    expect(wordsOf(`-Xmx1g -Da=1 "-Db=two words" -Dc='3 4' -Dd -De=x=y`).map(propertyOf).filter(Boolean)).toEqual([
       ["a", "1"],
       ["b", "two words"],
       ["c", "3 4"],

@@ -1,17 +1,17 @@
 /** Rules for keys and values that all sources share. */
 import { closest } from "@rookery/protocol/internal";
-import { trimmed, unquoted } from "./as-typed.ts";
 import { type Assignment, type Finding, isSecret, problem, SOURCES, strictProblem, warning } from "./input.ts";
 import { isProtective } from "./protections.ts";
 import { LIST_KEYS } from "./settings/sasl.ts";
 import { isSetting, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS } from "./settings.ts";
+import { trimmed, unquoted } from "./text/as-typed.ts";
 import { removalOf } from "./text/removed-names.ts";
 import { classifyZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
 
 /** The value without surrounding whitespace and quotes. */
 export function cleanValue(text: string): Pick<Assignment, "value" | "quoted"> {
-  const quoted = trimmed(text);
-  const value = unquoted(quoted);
+  const quoted = text.replace(/^[\t-\r ]+|[\t-\r ]+$/g, "");
+  const value = unquoted(trimmed(text));
   return value === quoted ? { value } : { value, quoted };
 }
 

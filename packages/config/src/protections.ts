@@ -3,8 +3,6 @@ import type { Setting } from "./settings/setting.ts";
 import { isSetting, SETTING_KEYS, SETTINGS } from "./settings.ts";
 import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
 
-export type Effect = "protects" | "weakens" | "none";
-
 /**
  * Matches `DigestAuthenticationProvider.superDigest` and `X509AuthenticationProvider.superUser`. The table marks these
  * as restrictions because they hold credentials, but each adds a superuser.
@@ -23,21 +21,16 @@ export function isProtective(key: string | undefined): boolean {
   return key !== undefined && protectionOf(key) !== "none";
 }
 
-/** @param value - Undefined for an unknown value. That `protects` if some value would. */
-export function effectOfValue(key: string, value: string | undefined): Effect {
-  if (!isProtective(key)) return "none";
-  if (isSwitch(key)) return effectOfSwitch(key, value);
-  if (allowsOnlyDefaultWords(key, value)) return "none";
+export function isWeakening(key: string, value: string): boolean {
+  if (!isProtective(key) || allowsOnlyDefaultWords(key, value)) return false;
+  // A switch that restricts protects while it is on. One that permits, such as `skipACL`, protects while it is off.
+  const on = valueForOn(key);
+  if (on !== undefined) return (value.toLowerCase() === on) !== (protectionOf(key) === "restricts");
 
   const grantsAccess = protectionOf(key) === "permits" || ADDS_SUPERUSER.test(key);
   const clearsProtection = value === "";
-  const allowsOldTls = PROTOCOLS_KEY.test(key) && OLD_TLS.test(value ?? "");
-  return grantsAccess || clearsProtection || allowsOldTls ? "weakens" : "protects";
-}
-
-/** Undefined for a key that is no switch. */
-export function defaultOfSwitch(key: string): string | undefined {
-  return isSetting(key) && isSwitch(key) ? SETTINGS[key].fallback.replace(/ \(.*/, "") : undefined;
+  const allowsOldTls = PROTOCOLS_KEY.test(key) && OLD_TLS.test(value);
+  return grantsAccess || clearsProtection || allowsOldTls;
 }
 
 function protectionOf(key: string): Setting["protection"] {
@@ -45,23 +38,11 @@ function protectionOf(key: string): Setting["protection"] {
   return decidesAccess(key) && classifyZookeeperKey(key, "")?.type === "refuse" ? "restricts" : "none";
 }
 
-/** A switch that restricts protects while it is on. One that permits, such as `skipACL`, protects while it is off. */
-function effectOfSwitch(key: string, value: string | undefined): Effect {
-  if (value === undefined) return "protects";
-  const isOn = value.toLowerCase() === valueForOn(key);
-  const protectsWhenOn = protectionOf(key) === "restricts";
-  return isOn === protectsWhenOn ? "protects" : "weakens";
-}
-
 /** A list of four-letter words that adds nothing to the default is harmless. */
-function allowsOnlyDefaultWords(key: string, value: string | undefined): boolean {
-  if (key !== FOUR_LETTER_WORDS || value === undefined) return false;
+function allowsOnlyDefaultWords(key: string, value: string): boolean {
+  if (key !== FOUR_LETTER_WORDS) return false;
   const defaults = SETTINGS[FOUR_LETTER_WORDS].fallback.split(",");
   return value.split(",").every((word) => defaults.includes(word));
-}
-
-function isSwitch(key: string): boolean {
-  return valueForOn(key) !== undefined;
 }
 
 /** The value that turns a switch on. `clientAuth` counts as a switch, since only `need` keeps anybody out. */

@@ -57,8 +57,8 @@ A setting can come from four sources, in this order of precedence:
 - All values are checked, even overridden ones. The server reports all invalid values together, and exits with code 2.
 - An unknown key, variable or four-letter word causes a warning. \`--strict-config\` refuses it.
 - The name of a removed setting is always refused. The message says what replaces it.
-- Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A \`dataDir\` with one of them is refused,
-  unless it holds data already. It then causes a warning.
+- Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A path with one of them is refused.
+- A \`dataDir\` without data is also refused if the same path with its quotes, or without its last words, has data. The message names that directory.
 - Settings marked ◆ are Rookery's own.
 - Settings marked ▲ protect access, the audit trail or the durability of data. [A mistake in one](../docs/pages/security.md#invalid-settings) stops the start,
   whatever its source: an invalid value, a misspelt key, or a missing counterpart.
@@ -93,12 +93,14 @@ An existing \`zoo.cfg\` works as it is, unless it has a mistake in a ▲ setting
 - A \`dataDir\` with ZooKeeper's own data (\`version-2/\`) is refused, so that it is not shown as an empty tree.
 
 The file has the format of \`java.util.Properties\`: \`key=value\`, \`key: value\` or \`key value\`. A line that begins with \`#\` or \`!\` is a comment.
-A backslash joins lines or begins an escape, so write \`C:/data\`. The encoding is UTF-8 or UTF-16. Any other line is read as ISO-8859-1.
+A backslash joins lines or begins an escape, so write \`C:/data\`. The encoding is UTF-8, or UTF-16 with a byte-order mark.
+Other bytes are refused outside comments, also in \`myid\`, JAAS files, password files, flags and environment variables.
 
 ## JVM flags
 
 System properties count in \`JAVA_TOOL_OPTIONS\`, \`JDK_JAVA_OPTIONS\`, \`KAFKA_OPTS\`, \`EXTRA_ARGS\`, \`SERVER_JVMFLAGS\`, \`JVMFLAGS\` and
 \`_JAVA_OPTIONS\`. The later variable wins. One line at the start names the flags that have no effect.
+A word without a dash after a \`-D\` flag is refused, and so is a space that is not ASCII: a part of a value would be lost.
 
 Bash [runs](../docs/pages/security.md#javaenv-and-zookeeper-envsh) \`zookeeper-env.sh\` and \`java.env\` beside the configuration file, which may set these
 variables. \`@FILE\` and \`-XX:VMOptionsFile=FILE\` are expanded as in Java.

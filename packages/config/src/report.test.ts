@@ -55,7 +55,7 @@ describe("the effective settings", () => {
   it("the effective settings print as a configuration file, with origins and without secrets", () => {
     const outcome = configure({
       read,
-      flags: { dataDir: "C:\\data" },
+      flags: { dataDir: "my\\data" },
       variables: { ROOKERY_TICK_TIME: "2000" },
       file: {
         path: "zoo.cfg",
@@ -64,7 +64,7 @@ describe("the effective settings", () => {
     });
     if (!outcome.ok) throw new Error("refused");
     const text = formatConfiguration(outcome.configuration);
-    expect(text).toContain("# flag --data-dir\ndataDir=C:\\\\data\n");
+    expect(text).toContain("# flag --data-dir\ndataDir=my\\\\data\n");
     expect(text).toContain("# variable ROOKERY_TICK_TIME\ntickTime=2000\n");
     expect(text).toContain("# clientPort: 2181 (default)\n");
     expect(text).toContain("# DigestAuthenticationProvider.superDigest: hidden (zoo.cfg:2)\n");
@@ -126,12 +126,12 @@ describe("a secret", () => {
 
 describe("startup warnings", () => {
   it("warnings are printed with the effective settings, which stay a valid configuration file", () => {
-    const text = "tickTime=1\ntickTime=2\ndataLogDir=$FAST\nflushDelay=5";
+    const text = "tickTime=1\ntickTime=2\ncolour=blue\nflushDelay=5";
     const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text } });
     if (!outcome.ok) throw new Error("refused");
     expect(formatConfiguration(outcome.configuration).split("\n").slice(0, 2)).toEqual([
       "# Warning: tickTime is set twice: zoo.cfg:2 overrides zoo.cfg:1",
-      '# Warning: dataLogDir = "$FAST" has no effect: environment variables are not expanded here. The log stays where it is (zoo.cfg:3)',
+      "# Warning: colour is not a setting and has no effect (zoo.cfg:3)",
     ]);
     expect(formatConfiguration(outcome.configuration)).toContain(
       "# flushDelay=5 (zoo.cfg:4) has no effect: writes that arrive during a flush share the next one, without a delay\n",

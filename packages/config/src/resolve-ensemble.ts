@@ -1,8 +1,8 @@
 /** Derives the members and this server's id from the settings. */
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
+import { isUndecoded, NOT_TEXT } from "@rookery/credentials/internal";
 import { type MemberEntry as AnyMemberEntry, DEFAULT_OPTIONS, membership } from "@rookery/server/internal";
-import { likelyMistakeIn } from "./as-typed.ts";
 import {
   type Assignment,
   type ConfigurationInput,
@@ -79,9 +79,7 @@ function* dynamicLines(
   }
   const file = read(resolve(path));
   if (file.text === undefined) {
-    const mistake = likelyMistakeIn(path);
-    const message = `cannot be read: ${file.reason}${mistake === undefined ? "" : `; ${mistake}`}`;
-    yield problem(origin, message);
+    yield problem(origin, `cannot be read: ${file.reason}`);
     return [];
   }
   const entries = yield* entriesOf({ path, ...file });
@@ -172,10 +170,12 @@ function* settleMyid(
   const input = chosen.origins.get("myid");
   const ids = members.map(({ member }) => `${idOf(member)}`);
   if (file.text !== undefined) {
-    // ZooKeeper reads only the first line.
-    const [first = ""] = file.text.split(/[\r\n]/, 1);
+    const [first = "", ...more] = file.text.split(/[\r\n]/);
     const given: Assignment = { key: "myid", ...cleanValue(first), place: path, source: "file" };
-    if (input === undefined) yield* chosen.offer("myid", given);
+    if (isUndecoded(first)) yield problem(given, NOT_TEXT);
+    // ZooKeeper reads only the first line, and so misses an id that was appended.
+    else if (more.some((line) => /^\s*[^\s#]/.test(line))) yield problem(given, "must be the only line of its file");
+    else if (input === undefined) yield* chosen.offer("myid", given);
     else if (Number(given.value) !== myid) {
       const message = `contradicts ${JSON.stringify(given.value)} in ${path}: remove one of them`;
       yield problem(input, message);

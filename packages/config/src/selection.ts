@@ -1,11 +1,11 @@
 /** The effective value of each setting, and its origin. */
 import { validateKerberosRules } from "@rookery/server/internal";
-import { isCommented, likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, type Finding, ignoredSetting, problem, redacted, strictProblem, warning } from "./input.ts";
 import { isProtective } from "./protections.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";
+import { isCommented, likelyMistakeIn } from "./text/as-typed.ts";
 
 export class Selection {
   readonly #values: Partial<Record<SettingKey, unknown>> = {};

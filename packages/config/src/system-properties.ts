@@ -4,10 +4,12 @@
  * QuorumPeerConfig.parseProperties.
  */
 import { type Assignment, type Finding, isSecret, problem, type SourceItem, warning } from "./input.ts";
-import { effectOfValue, isProtective } from "./protections.ts";
+import { cleanValue } from "./keys.ts";
+import { isProtective, isWeakening } from "./protections.ts";
 import { listOfKey } from "./settings/sasl.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey } from "./settings.ts";
+import { propertyOf } from "./text/jvm-flags.ts";
 
 const PARSED_KEYS: readonly string[] = [
   "dataDir",
@@ -43,6 +45,16 @@ const UNPREFIXED = /^(jute|java|readonlymode|znode\.container)\./;
 export function isPropertyName(name: string): boolean {
   const key = name.replace(/^zookeeper\./, "");
   return !isParsed(key) && (key.startsWith("fsync.") || UNPREFIXED.test(key) === (key === name));
+}
+
+/** Whether a word of a JVM's command line weakens a protection. */
+export function weakens(word: string): boolean {
+  const [name = "", value = ""] = propertyOf(word) ?? [];
+  const key = name.replace(/^zookeeper\./, "");
+  // ignoreEnvScripts is decided before any script runs.
+  return (
+    isPropertyName(name) && key !== "ignoreEnvScripts" && isWeakening(listOfKey(key) ?? key, cleanValue(value).value)
+  );
 }
 
 /** Whether ZooKeeper reads a setting only from its JVM's flags. Here it may also stand in zoo.cfg. */
@@ -87,7 +99,7 @@ export function checkMisread(given: Assignment, isLiteral: boolean): SourceItem 
   const refuse = (message: string) => problem({ ...given, near }, message);
   if (near === "superUser" && given.value.includes(","))
     return refuse("is one name in ZooKeeper: give each user a key of its own, as superUser.1 and superUser.2");
-  if (isLiteral || given.value === "" || effectOfValue(near, given.value) !== "weakens") return given;
+  if (isLiteral || given.value === "" || !isWeakening(near, given.value)) return given;
   return refuse("has quotes or invisible characters, which ZooKeeper takes literally: remove them, or the setting");
 }
 

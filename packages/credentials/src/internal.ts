@@ -36,3 +36,4 @@ export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from 
 export { chainOf } from "./stores/chain.ts";
 export { chosenEntries, keyOptions, nextChoiceMs } from "./stores/key-store.ts";
 export { pemOf } from "./stores/pem.ts";
+export { decodeText, isUndecoded, NOT_TEXT, passwordIn, textLines } from "./text.ts";

@@ -9,24 +9,19 @@ const LETTERS: readonly (readonly [letter: string, bit: number])[] = [
   ["a", Permission.ADMIN],
 ];
 
-/** Reads ACLs. An entry that cannot be read causes a warning and is left out, as in zkCli. */
-export function aclOf(text: string, warn: (problem: string) => void = () => {}): readonly Acl[] {
-  return text.split(",").flatMap((entry) => aclEntryOf(entry, warn) ?? []);
-}
-
-/** Reads one entry. Its id may have commas, as the names in certificates do. */
-export function aclEntryOf(entry: string, warn: (problem: string) => void): Acl | undefined {
+/**
+ * Reads one entry. Its id may have commas, as the names in certificates do.
+ * @param refuse - Makes the error for an entry of which zkCli would drop a part.
+ */
+export function aclEntryOf(entry: string, refuse: (problem: string) => Error): Acl {
   const first = entry.indexOf(":");
   const last = entry.lastIndexOf(":");
-  if (first === last) {
-    warn(`${entry} does not have the form scheme:id:perm`);
-    return undefined;
-  }
+  if (first === last) throw refuse(`${entry} does not have the form scheme:id:perm`);
   let perms = 0;
   for (const letter of entry.slice(last + 1)) {
     const bit = LETTERS.find(([each]) => each === letter)?.[1];
-    if (bit === undefined) warn(`Unknown perm type: ${letter}`);
-    else perms |= bit;
+    if (bit === undefined) throw refuse(`Unknown perm type: ${letter}`);
+    perms |= bit;
   }
   return { scheme: entry.slice(0, first), id: entry.slice(first + 1, last), perms };
 }

@@ -2,7 +2,7 @@
  * Parses the options and arguments of a command as zkCli's parser (Apache Commons CLI) does, so that the same lines
  * work.
  */
-import { Failure } from "./failure.ts";
+import { Failure, RefusedLine } from "./failure.ts";
 
 export interface OptionSpec {
   /** A word or two that describe the option's value. Undefined for an option that has no value. */
@@ -55,12 +55,12 @@ export function parseArguments(specs: OptionSpecs, given: readonly string[]): Ar
       return 0;
     }
     if (value !== undefined) {
-      keepFirst(options, name, value);
+      setOnce(options, name, value);
       return 0;
     }
     if (next === undefined || (isOption(next) && !/^-\d+(\.\d+)?$/.test(next)))
       throw new Failure(`Missing argument for option: ${name}`);
-    keepFirst(options, name, next.replace(/^"(.*)"$/s, "$1"));
+    setOnce(options, name, next.replace(/^"(.*)"$/s, "$1"));
     return 1;
   };
   for (let at = 0; at < given.length; at++) {
@@ -97,9 +97,11 @@ export function parseArguments(specs: OptionSpecs, given: readonly string[]): Ar
   return { options, words };
 }
 
-/** If an option is given twice, the first value counts. */
-function keepFirst(options: Map<string, string>, name: string, value: string): void {
-  if (!options.has(name)) options.set(name, value);
+/** zkCli would drop the second value, such as the second server of `reconfig -add A -add B`. */
+function setOnce(options: Map<string, string>, name: string, value: string): void {
+  if ((options.get(name) ?? value) !== value)
+    throw new RefusedLine(`The option '${name}' has two values: give it once`);
+  options.set(name, value);
 }
 
 function unrecognized(text: string, specs: OptionSpecs): Failure {

@@ -5,9 +5,24 @@
 import { readFile } from "node:fs/promises";
 import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
-import { decodeText, jaasFilePath, parseProperties, systemProperties } from "@rookery/config/internal/text";
+import {
+  faultOfFlag,
+  jaasFilePath,
+  parseProperties,
+  propertyOf,
+  trimmed,
+  wordsOf,
+} from "@rookery/config/internal/text";
 import { JaasError, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/credentials";
-import { chosenEntries, JavaLogins, keyOptions, REAL_FILES } from "@rookery/credentials/internal";
+import {
+  chosenEntries,
+  decodeText,
+  JavaLogins,
+  keyOptions,
+  NOT_TEXT,
+  passwordIn,
+  REAL_FILES,
+} from "@rookery/credentials/internal";
 import { Failure } from "./failure.ts";
 import { type KnownPrincipals, kerberosCredentials } from "./kerberos-credentials.ts";
 
@@ -15,6 +30,18 @@ import { type KnownPrincipals, kerberosCredentials } from "./kerberos-credential
 type Properties = ReadonlyMap<string, string>;
 
 const JAAS_FILE = "java.security.auth.login.config";
+const SWITCH = [/^(true|false)?$/i, "true or false"] as const;
+const PROTOCOLS = [/^((TLS(v1(\.[123])?)?|SSLv3|SSLv2Hello)\s*(,\s*|$))*$/, "a list such as TLSv1.2,TLSv1.3"] as const;
+/** The allowed values. Java reads any other as false or as the default, which would turn TLS off without a message. */
+const FORMS = {
+  "client.secure": SWITCH,
+  "sasl.client": SWITCH,
+  "sasl.client.canonicalize.hostname": SWITCH,
+  "ssl.hostnameVerification": SWITCH,
+  "ssl.protocol": PROTOCOLS,
+  "ssl.enabledProtocols": PROTOCOLS,
+  "jute.maxbuffer": [/^(\d*|0x[\da-f]+)$/i, "a number of bytes"],
+} as const;
 
 /** @throws Failure that names the file or property. */
 export async function connectOptionsOf(
@@ -23,6 +50,10 @@ export async function connectOptionsOf(
   known: KnownPrincipals = new Map(),
 ): Promise<ConnectOptions> {
   const properties = await propertiesOf(path, environment);
+  for (const [name, [form, allowed]] of Object.entries(FORMS)) {
+    const value = properties.get(name) ?? "";
+    if (!form.test(value)) throw new Failure(`${name} must be ${allowed}, not ${JSON.stringify(value)}`);
+  }
   const requestBytesMax = Number(properties.get("jute.maxbuffer") ?? 0);
   return {
     ...(properties.get("client.secure")?.toLowerCase() === "true" ? { tls: await tlsOf(properties) } : {}),
@@ -32,12 +63,20 @@ export async function connectOptionsOf(
 }
 
 async function propertiesOf(path: string | undefined, environment: NodeJS.ProcessEnv): Promise<Properties> {
-  const flags = ["JVMFLAGS", "CLIENT_JVMFLAGS"].flatMap((name) => systemProperties(environment[name] ?? ""));
-  const entries = path === undefined ? [] : parseProperties(decodeText(await read(path)).text).entries;
-  const all = [...flags, ...entries.map(({ key, value }) => [key, value] as const)];
+  const flags = ["JVMFLAGS", "CLIENT_JVMFLAGS"].flatMap((name) => flagsIn(name, environment[name]));
+  const { entries, problems } = parseProperties(path === undefined ? "" : decodeText(await read(path)).text);
+  if (problems[0] !== undefined) throw new Failure(`${path}, line ${problems[0].line}: ${problems[0].message}`);
+  const all = [...flags, ...entries.map(({ key, value }) => [trimmed(key), value] as const)];
   return new Map(
     all.flatMap(([key, value]) => [key, key.replace(/^zookeeper\./, "")].map((name) => [name, value.trim()])),
   );
+}
+
+function flagsIn(name: string, value = "") {
+  const words = wordsOf(value);
+  const fault = words.map(faultOfFlag).find(Boolean);
+  if (fault !== undefined) throw new Failure(`A word of ${name} ${fault}`);
+  return words.map(propertyOf).filter((property) => property !== undefined);
 }
 
 async function read(path: string): Promise<Buffer> {
@@ -76,9 +115,8 @@ async function storeOf(properties: Properties, name: "ssl.client.keyStore" | "ss
   if (path === undefined || path === "") return undefined;
   const passwordPath = properties.get(`${name}.passwordPath`);
   const password =
-    passwordPath === undefined
-      ? (properties.get(`${name}.password`) ?? "")
-      : (await read(passwordPath)).toString().replace(/^\uFEFF|\r?\n$/g, "");
+    passwordPath === undefined ? (properties.get(`${name}.password`) ?? "") : passwordIn(await read(passwordPath));
+  if (password === undefined) throw new Failure(`${passwordPath} ${NOT_TEXT}`);
   const bytes = await read(path);
   try {
     return await readKeyStore(bytes, password);

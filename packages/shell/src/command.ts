@@ -15,6 +15,7 @@ export interface Command {
   readonly examples: Readonly<Record<string, string>>;
   /** With fewer arguments than this, the usage is printed. */
   readonly argumentsMin?: number;
+  /** A line with more arguments than this is refused. The default is `argumentsMin`. */
   readonly argumentsMax?: number;
   /** Whether the command works without a session. */
   readonly isLocal?: true;

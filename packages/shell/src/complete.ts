@@ -4,7 +4,7 @@ import { allChildren } from "./all-children.ts";
 import { type Command, hyphens } from "./command.ts";
 import { plain } from "./output.ts";
 import { childPath } from "./walk.ts";
-import { quoted, splitLine } from "./words.ts";
+import { quoted, tokensOf } from "./words.ts";
 
 /** The form that `node:readline` wants: the possible texts, and the part of the line that they replace. */
 export type Completion = [readonly string[], string];
@@ -43,24 +43,9 @@ export async function complete(
 
 /** The finished words, and the word at the cursor with its opening quote. */
 function parts(line: string): { readonly before: readonly string[]; readonly token: string } {
-  const start = tokenStart(line);
-  return { before: splitLine(line.slice(0, start)).map(({ text }) => text), token: line.slice(start) };
-}
-
-function tokenStart(line: string): number {
-  for (let at = 0; ; ) {
-    while (at < line.length && /\s/.test(line[at] as string)) at++;
-    const start = at;
-    const quote = line[at];
-    if (quote === '"' || quote === "'") {
-      const closing = line.indexOf(quote, at + 1);
-      if (closing < 0) return start;
-      at = closing + 1;
-    } else {
-      while (at < line.length && !/\s/.test(line[at] as string)) at++;
-    }
-    if (at === line.length) return start;
-  }
+  // A letter at the cursor begins a word or extends the last one.
+  const tokens = tokensOf(`${line}x`);
+  return { before: tokens.slice(0, -1), token: (tokens.at(-1) as string).slice(0, -1) };
 }
 
 async function completePath(token: string, client: Client | undefined): Promise<Completion> {

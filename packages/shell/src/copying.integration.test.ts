@@ -256,7 +256,7 @@ describe("cp", () => {
     const inLines = '{"format":"rookery-tree","znodes":[\r\n{"path":"/","data":"Köln"}\r\n]}';
     const text = indent === 0 ? inLines : JSON.stringify(JSON.parse(inLines), undefined, indent);
     writeFileSync(file, text, "latin1");
-    expect(await heard.outputOf(`cp ${file} /encoded${indent}`)).toMatch(/line \d is neither UTF-8 nor UTF-16/);
+    expect(await heard.outputOf(`cp ${file} /encoded${indent}`)).toMatch(/line \d has bytes that are not UTF-8/);
     expect(await session.exists(`/encoded${indent}`)).toBeUndefined();
     writeFileSync(file, `\ufeff${text}`, "utf16le");
     await heard.outputOf(`cp ${file} /encoded${indent}`);

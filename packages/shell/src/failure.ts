@@ -27,6 +27,9 @@ export class Failure extends Error {
   }
 }
 
+/** A line that could be run only in part, or with a guess. It ends a script, whose later lines may depend on it. */
+export class RefusedLine extends Failure {}
+
 /** The exit code of a command that was stopped with Ctrl+C, as in other shells. */
 export const INTERRUPTED = 130;
 

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { splitLine } from "./words.ts";
+import { tokensOf } from "./words.ts";
 
 const LINES_MAX = 1000;
 
@@ -45,7 +45,7 @@ export class HistoryFile {
 
   /** Whether a line may be stored. `addauth` has passwords, and an unknown command may be a misspelt `addauth`. */
   private isWorthKeeping(line: string): boolean {
-    const name = splitLine(line)[0]?.text;
+    const [name] = tokensOf(line);
     return name !== undefined && name !== "addauth" && this.commands.includes(name);
   }
 

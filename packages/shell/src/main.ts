@@ -1,6 +1,6 @@
 /** `rookery shell`: one command, commands from standard input, or a person at a terminal. */
 import type { ConnectOptions } from "@rookery/client";
-import { textLines } from "@rookery/config/internal/text";
+import { textLines } from "@rookery/credentials/internal";
 import picocolors from "picocolors";
 import { connectOptionsOf } from "./client-configuration.ts";
 import { COMMANDS } from "./commands/index.ts";
@@ -81,10 +81,11 @@ export async function runShell(words: readonly string[], { version }: RunShellOp
 }
 
 async function runLines(running: Shell, output: Output): Promise<void> {
-  for await (const { text, number, isLatin1 } of textLines(process.stdin)) {
+  let number = 0;
+  for await (const line of textLines(process.stdin)) {
     if (output.unread.signal.aborted) return;
-    if (isLatin1) output.error(`Line ${number} is not UTF-8, and is read as ISO-8859-1. Save the script as UTF-8.`);
-    await running.execute(text);
+    number++;
+    if (!(await running.execute(line))) return output.error(`Line ${number} is refused, so the script ends there.`);
     if (running.isOver) return;
   }
 }

@@ -20,27 +20,21 @@ beforeEach(() => {
   directory = testDirectory();
 });
 
-const texts = (line: string) => splitLine(line).map(({ text }) => text);
-
 describe("a line", () => {
   it("a command line is split as in zkCli", () => {
-    expect(texts(`  set /a 'two words' "it's" it's  x"y "open end`)).toEqual([
-      "set",
-      "/a",
-      "two words",
-      "it's",
-      "it's",
-      'x"y',
-      "open",
-      "end",
-    ]);
+    const words = ["set", "/a", "two words", "it's", "it's", 'x"y', ""];
+    expect(splitLine(`  set\t/a 'two words' "it's" it's  x"y ""`)).toEqual(words);
+  });
+
+  it.each(["\u00a0", "\u2003", "\u2028", "\u3000", "\ufeff"])("the space %j is a part of its word", (space) => {
+    expect(splitLine(`deleteall /a${space}b ${space}`)).toEqual(["deleteall", `/a${space}b`, space]);
   });
 
   it("any argument that quotes can hold survives quoting and splitting", () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: "grapheme" })), (words) => {
         const known = words.map((word) => ({ word, text: quoted(word) })).filter(({ text }) => text !== undefined);
-        expect(texts(known.map(({ text }) => text).join(" "))).toEqual(known.map(({ word }) => word));
+        expect(splitLine(known.map(({ text }) => text).join(" "))).toEqual(known.map(({ word }) => word));
       }),
     );
   });
@@ -143,4 +137,23 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   await expect(connectOptionsOf(at("client.properties"), {})).rejects.toThrow(
     "key.p12 (zookeeper.ssl.keyStore.location)",
   );
+});
+
+it.each([
+  ["client.secure=true # with TLS", "client.secure must be true or false"],
+  ['client.secure="true"', "client.secure must be true or false"],
+  ["client.secure\\u00a0=yes", "client.secure must be true or false"],
+  ["ssl.enabledProtocols=TLS1.3", "ssl.enabledProtocols must be a list"],
+  ["jute.maxbuffer=4M", "jute.maxbuffer must be a number"],
+  ["ssl.keyStore.location=C:\\users", "line 2: \\u must be followed"],
+  ["ssl.keyStore.password=pässword", "line 2: The file has bytes that are not UTF-8"],
+])("a client's property %j is refused, and a Latin-1 comment is not", async (line, message) => {
+  const path = join(directory, "client.properties");
+  writeFileSync(path, `# für Köln\nzookeeper.${line}\n`, "latin1");
+  await expect(connectOptionsOf(path, {})).rejects.toThrow(message);
+});
+
+it("a client's JVM flag that would be lost in another word is refused", async () => {
+  const flags = { CLIENT_JVMFLAGS: "-Xmx1g\u00a0-Dzookeeper.client.secure=true" };
+  await expect(connectOptionsOf(undefined, flags)).rejects.toThrow("CLIENT_JVMFLAGS has a space that is not ASCII");
 });

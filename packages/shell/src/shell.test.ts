@@ -2,7 +2,9 @@
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openShell } from "../test/shell.ts";
+import { parseArguments } from "./arguments.ts";
 import { complete } from "./complete.ts";
+import { splitLine } from "./words.ts";
 
 let server: TestServer;
 beforeAll(async () => {
@@ -46,6 +48,51 @@ describe("a line", () => {
     );
   });
 
+  it.each([
+    ['set /app {"pool": 10}', "Too many arguments"],
+    ["set /app x 7", "Too many arguments"],
+    ["delete /app/two/deep 7", "Too many arguments"],
+    ["deleteall /app/two words", "Too many arguments"],
+    ["addauth digest ann:two words", "Too many arguments"],
+    ["close now", "Too many arguments"],
+    ["get /app/two words", 'Only "true" or "watch"'],
+    ['set /app "open', "must close at its end"],
+    ['create "/new"data', "must close at its end"],
+    ['set /app "{\\"a\\":1}"', "must close at its end"],
+    ["set -v 0 -v 7 /app x", "has two values"],
+    ["create /new two words", "does not have the form"],
+    ["create /new x world:anyone:READ", "Unknown perm type: R"],
+    ["setAcl /app world:anyone:r,digest:ann", "does not have the form"],
+    ["printwatches yes", "on|off"],
+    ["set /app caf\ufffd", "not UTF-8"],
+    ["s\0e\0t\0", "not UTF-8"],
+  ])("the line %j is refused, and changes nothing", async (line, message) => {
+    await using heard = openShell(server.connectString);
+    const state = () => heard.outputOf("ls -R /", "get -s /app");
+    const before = await state();
+    expect([await heard.shell.execute(line), heard.shell.exitCode]).toEqual([false, 1]);
+    expect(heard.err).toContain(message);
+    expect(await state()).toBe(before);
+  });
+
+  it("zkCli's optional arguments work, and so does --json as data", async () => {
+    await using heard = openShell(server.connectString);
+    for (const line of ["create /opt x world:anyone:cdrwa", "ls /opt true", "get /opt watch", "stat /opt true"])
+      expect([await heard.shell.execute(line), heard.shell.exitCode], line).toEqual([true, 0]);
+    expect(await heard.outputOf("printwatches off", "set /opt -- --json", "get /opt", "delete /opt")).toBe("--json\n");
+  });
+
+  it("a comment is an unknown command, whatever it contains", async () => {
+    await using heard = openShell(server.connectString);
+    expect([await heard.shell.execute('# "caf\ufffd'), heard.shell.exitCode]).toEqual([true, 127]);
+  });
+
+  it("an invalid quota fails", async () => {
+    await using heard = openShell(server.connectString);
+    await heard.outputOf("setquota -B 10k /app");
+    expect(heard.shell.exitCode).toBe(1);
+  });
+
   it("an unknown command exits with 127, and a terminal gets the nearest command's name", async () => {
     await using person = openShell(server.connectString, {}, true);
     expect(await person.outputOf("getacl /")).toContain("Did you mean `getAcl`?");
@@ -82,9 +129,19 @@ describe("a line", () => {
 
 it("every command has a summary, its own example, and help", async () => {
   await using heard = openShell(server.connectString);
-  for (const { name, summary, examples } of heard.shell.commands) {
+  for (const { name, summary, examples, options, argumentsMin = 0, argumentsMax = argumentsMin } of heard.shell
+    .commands) {
     expect(summary, name).not.toBe("");
     for (const example of Object.keys(examples)) expect(example.split(" ")[0]).toBe(name);
+    for (const example of Object.keys(examples)) {
+      const { words } = parseArguments(
+        options,
+        splitLine(example)
+          .slice(1)
+          .filter((word) => word !== "--json"),
+      );
+      expect(words.length, example).toBeLessThanOrEqual(argumentsMax);
+    }
     expect(await heard.outputOf(`help ${name}`)).toContain(summary);
   }
 });

@@ -3,16 +3,17 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { ConnectionOptions } from "node:tls";
 import { type Client, type ConnectOptions, connect, isCoordinationError } from "@rookery/client";
+import { isUndecoded, NOT_TEXT } from "@rookery/credentials/internal";
 import { closest } from "@rookery/protocol/internal";
 import { parseArguments } from "./arguments.ts";
 import type { Command, Run, ShellControl } from "./command.ts";
 import { COMMANDS } from "./commands/index.ts";
-import { Failure, failureOf, INTERRUPTED } from "./failure.ts";
+import { Failure, failureOf, INTERRUPTED, RefusedLine } from "./failure.ts";
 import { connectionFailure, Link } from "./link.ts";
 import type { Output } from "./output.ts";
 import { hex } from "./stat-text.ts";
 import { type WatchNotice, WatchRegistry } from "./watch-registry.ts";
-import { splitLine } from "./words.ts";
+import { splitLine, tokensOf } from "./words.ts";
 
 export interface ShellOptions {
   readonly servers: string;
@@ -90,12 +91,11 @@ export class Shell implements ShellControl {
     await this.session(new AbortController().signal);
   }
 
-  /** Runs a line of input. */
-  async execute(line: string): Promise<void> {
-    const words = splitLine(line).map(({ text }) => text);
-    if (words.length === 0) return;
+  /** Runs a line of input. Resolves with false if the line is refused. */
+  async execute(line: string): Promise<boolean> {
+    if (tokensOf(line).length === 0) return true;
     this.history.push(line);
-    await this.run(words);
+    return this.run(line);
   }
 
   /** Ends the running command. Returns false if there is none. */
@@ -104,12 +104,11 @@ export class Shell implements ShellControl {
     return this.current !== undefined;
   }
 
-  /** Runs a command. Its outcome is in `exitCode`. */
-  async run(given: readonly string[]): Promise<void> {
+  /** Runs a command, given as a line or as words. Its outcome is in `exitCode`. Resolves with false if it is refused. */
+  async run(given: string | readonly string[]): Promise<boolean> {
     const { output } = this.options;
-    const json = this.options.json || given.includes("--json");
-    const words = given.filter((word) => word !== "--json");
-    const [name = ""] = words;
+    let { json } = this.options;
+    let words: readonly string[] = [];
     const stop = new AbortController();
     const unread = () => stop.abort(output.unread.signal.reason);
     output.unread.signal.addEventListener("abort", unread);
@@ -122,20 +121,29 @@ export class Shell implements ShellControl {
       void this.link.explain();
     }, WAIT_SHOWN_MS);
     try {
+      // zkCli has no comments. A script's comment is an unknown command, whatever follows its #.
+      words = typeof given === "string" ? splitLine(given.replace(/^\s*(#\S*).*/s, "$1")) : given;
+      const isFlag = (word: string, at: number) => word === "--json" && !words.slice(0, at).includes("--");
+      json ||= words.some(isFlag);
+      words = words.filter((word, at) => !isFlag(word, at));
+      const [name = ""] = words;
+      if (!name.startsWith("#") && words.some(isUndecoded)) throw new RefusedLine(`The command ${NOT_TEXT}`);
       const command = this.find(name);
       this.exitCode = 0;
       const result = await this.start(command, words.slice(1), json, stop.signal);
       if (json && !this.isRedo(command)) {
         output.styled(JSON.stringify({ command: command.name, ok: this.exitCode === 0, result: result ?? {} }));
       }
+      return true;
     } catch (error) {
       this.printFailure(
-        name,
+        words[0] ?? "",
         stop.signal.aborted
           ? stop.signal.reason
           : connectionFailure(error, words.find(isPath), this.tls !== undefined, this.link.refusal),
         json,
       );
+      return !(error instanceof RefusedLine);
     } finally {
       clearInterval(waiting);
       output.endProgress();
@@ -168,7 +176,7 @@ export class Shell implements ShellControl {
   async again(line: string): Promise<void> {
     // The history shows the command that was run, and not `redo`.
     this.history[this.history.length - 1] = line;
-    await this.run(splitLine(line).map(({ text }) => text));
+    await this.run(line);
   }
 
   rememberAuth(scheme: string, credentials: string): void {
@@ -221,8 +229,14 @@ export class Shell implements ShellControl {
   private async start(command: Command, given: readonly string[], isJson: boolean, signal: AbortSignal) {
     const isWorking = command.isLocal === true || this.link.isAlive;
     const { options, words } = parseArguments(command.options, given);
-    if (words.length < (command.argumentsMin ?? 0) || words.length > (command.argumentsMax ?? Number.POSITIVE_INFINITY))
-      throw new Failure(usageOf(command), { hint: `\`help ${command.name}\` has examples.` });
+    const { argumentsMin = 0, argumentsMax = argumentsMin } = command;
+    const hint = `\`help ${command.name}\` has examples.`;
+    if (words.length < argumentsMin) throw new Failure(usageOf(command), { hint });
+    if (words.length > argumentsMax)
+      throw new RefusedLine(
+        `Too many arguments: put quotes around one that has spaces. Usage: ${command.name} ${command.usage}`,
+        { hint },
+      );
     const { output } = this.options;
     if (!isWorking) {
       if (isJson) throw new Failure("Not connected", { code: "CLOSED", hint: "`connect host:port` opens a session." });

@@ -7,11 +7,12 @@
  *     {"path":"/a","data":{"base64":"AP8="}}
  *     ],"count":2}
  */
+import { isUtf8 } from "node:buffer";
 import { createReadStream, existsSync } from "node:fs";
 import { open, readFile, rename, rm, stat } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { OPEN_ACL } from "@rookery/client";
-import { decodeText, textLines } from "@rookery/config/internal/text";
+import { decodeText, isUndecoded, NOT_TEXT, textLines } from "@rookery/credentials/internal";
 import { unknownName } from "@rookery/protocol/internal";
 import { aclEntryOf, aclText } from "./acl-text.ts";
 import { dataJson, dataOfJson } from "./data-text.ts";
@@ -129,10 +130,22 @@ export async function* entriesOfFile(path: string): Entries {
   let count = 0;
   let isEnded = false;
   let before: string | undefined;
-  for await (const { text, isLatin1 } of textLines(input)) {
+  // Data may have the character U+FFFD itself, so that counts as a fault only if the bytes so far are not UTF-8.
+  let isExact = true;
+  const checked = async function* (strict = new TextDecoder("utf-8", { fatal: true })) {
+    for await (const chunk of input) {
+      try {
+        strict.decode(chunk, { stream: true });
+      } catch {
+        isExact = false;
+      }
+      yield chunk;
+    }
+  };
+  for await (const text of textLines(checked())) {
     const line = text.trim();
     number++;
-    if (isLatin1) throw notUtf8(path, number);
+    if (isExact ? text.includes("\0") : isUndecoded(text)) throw notUtf8(path, number);
     if (isEnded && line !== "") throw new Failure(`${path}, line ${number}: there is text after the end of the tree`);
     if (number === 1) {
       const isInLines = line.endsWith("[") && line.includes(`"${FORMAT}"`);
@@ -167,8 +180,9 @@ async function* entriesOfDocument(path: string): Entries {
   const { size } = await stat(path);
   if (size > UNSTREAMED_BYTES_MAX)
     throw new Failure(`${path} is too large (${size} bytes) unless it has one znode per line, as \`cp\` writes it`);
-  const { text, latin1Lines = [] } = decodeText(await readFile(path));
-  if (latin1Lines[0] !== undefined) throw notUtf8(path, latin1Lines[0]);
+  const bytes = await readFile(path);
+  const { text } = decodeText(bytes);
+  if (!isUtf8(bytes) && isUndecoded(text)) throw notUtf8(path, text.split(/\r\n?|\n/).findIndex(isUndecoded) + 1);
   const document = parse(text, path, undefined) as { readonly znodes?: unknown; readonly version?: unknown };
   if (!Array.isArray(document.znodes)) throw new Failure(`${path} has no list "znodes": it was not written by \`cp\``);
   checkDocument(document, path);
@@ -193,8 +207,8 @@ function parse(text: string, path: string, line: number | undefined): object {
 
 /** The code page of such a file cannot be detected, and a wrong guess would store wrong data. */
 function notUtf8(path: string, line: number): Failure {
-  return new Failure(`${path}, line ${line} is neither UTF-8 nor UTF-16`, {
-    hint: 'Save the file as UTF-8. Write other bytes as {"base64":"…"}.',
+  return new Failure(`${path}, line ${line} ${NOT_TEXT}`, {
+    hint: 'Write other bytes as {"base64":"…"}.',
   });
 }
 
@@ -236,7 +250,7 @@ function entryOf(znode: ZnodeJson, where: string): Entry {
   if (written !== undefined && (checksum === undefined || Number.isNaN(Date.parse(time))))
     throw refuse("written must be a time and a checksum, as `cp` writes them. Remove it from an edited znode");
   const entries =
-    acl === undefined ? OPEN_ACL : (acl as readonly string[]).flatMap((each) => aclEntry(each, refuse) ?? []);
+    acl === undefined ? OPEN_ACL : (acl as readonly string[]).flatMap((each) => aclEntryOf(each, refuse) ?? []);
   return {
     path,
     data: bytes,
@@ -257,10 +271,4 @@ function isQuota(value: unknown): value is Quota {
   const isLimit = ([field, limit]: [string, unknown]) =>
     QUOTA_FIELDS.includes(field as QuotaField) && Number.isSafeInteger(limit) && (limit as number) >= 0;
   return limits.length > 0 && limits.every(isLimit);
-}
-
-function aclEntry(text: string, refuse: (what: string) => Failure) {
-  return aclEntryOf(text, (problem) => {
-    throw refuse(problem);
-  });
 }

@@ -1,42 +1,26 @@
 /**
- * Splits a line that was typed into the shell as zkCli does: blanks separate words, quotes keep blanks, and nothing
- * escapes a quote.
+ * Splits a line that was typed into the shell as zkCli does: ASCII blanks separate words, quotes keep blanks, and
+ * nothing escapes a quote. Any other space, such as U+00A0 or U+3000, is a part of its word.
  */
+import { RefusedLine } from "./failure.ts";
 
-/** A word and where it stands in the line, quotes included. */
-export interface Word {
-  readonly text: string;
-  readonly start: number;
-  readonly end: number;
+/** A quote opens only at the start of a word, so `it's` is one word. */
+const TOKEN = /(?:"[^"]*"?|'[^']*'?|[^\t-\r ])[^\t-\r ]*/g;
+
+/** The words as they are typed, with their quotes. The last one may lack its closing quote. */
+export function tokensOf(line: string): readonly string[] {
+  return line.match(TOKEN) ?? [];
 }
 
-/**
- * A quote opens only at the start of a word, so `it's` is one word. As in zkCli, a quote that is never closed is
- * dropped, and the words after it are split as usual.
- */
-export function splitLine(line: string): readonly Word[] {
-  const words: Word[] = [];
-  for (let at = 0; at < line.length; ) {
-    const first = line[at] as string;
-    if (/\s/.test(first)) {
-      at++;
-      continue;
-    }
-    const closing = first === '"' || first === "'" ? line.indexOf(first, at + 1) : undefined;
-    if (closing === -1) {
-      at++;
-      continue;
-    }
-    const start = at;
-    if (closing === undefined) {
-      while (at < line.length && !/\s/.test(line[at] as string)) at++;
-      words.push({ text: line.slice(start, at), start, end: at });
-    } else {
-      at = closing + 1;
-      words.push({ text: line.slice(start + 1, closing), start, end: at });
-    }
-  }
-  return words;
+/** @throws RefusedLine for a quote that does not enclose its word. zkCli would cut the word there. */
+export function splitLine(line: string): readonly string[] {
+  return tokensOf(line).map((token, at) => {
+    if (!/^["']/.test(token)) return token;
+    if (token.indexOf(token.charAt(0), 1) === token.length - 1) return token.slice(1, -1);
+    throw new RefusedLine(
+      `The quote that begins word ${at + 1} must close at its end. Nothing escapes a quote: put the other kind around it.`,
+    );
+  });
 }
 
 /** Quotes a word so that {@link splitLine} reads it back. Undefined if no quotes can hold it. */

@@ -59,9 +59,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "parameter expansions": [`p=/a/b.c; JVMFLAGS="${A}=\${p##*/}\${NONE:-d}\${p/b/x} ${B}=\${p^^}"`],
   "eval and printf": [`name=JVMFLAGS; eval "$name=${A}=evaluated"; printf -v SERVER_JVMFLAGS %s=%03d ${B} 7`],
   "a here-document": [`read -r -d '' JVMFLAGS <<END\n${A}=it's\n${N}=3000000\n${B}=isn't\nEND`],
-  "failing lines": [`no-such-command\n. /none\nJVMFLAGS=${A}=still\nfalse`],
-  "an error in arithmetic": [`heap=$(( $NONE / 2 ))\nJVMFLAGS=${A}=$((1 + 1))`],
-  "a syntax error after the flags": [`JVMFLAGS="${B}=$UID ${N}=3000000"\nfi`],
+  "failing lines": [`{ no-such-command; cat /none; } 2>/dev/null\nJVMFLAGS=${A}=still\nfalse`],
   "strict options": [`set -eo pipefail; JVMFLAGS=${B}=$(echo strict); set +e`],
   "output and tracing": [`set -x; echo JVMFLAGS=${A}=no; JVMFLAGS=${A}=traced; exec 3>/dev/null`],
   "subshells and a changed directory": [`JVMFLAGS=${A}=outer; (JVMFLAGS=${A}=inner); echo | JVMFLAGS=; cd /`],
@@ -117,6 +115,14 @@ it.each(Object.entries(ROWS))("script: %s", async (_, row) => {
   const shown = await serve();
   expect(propertiesIn(java.stderr), java.stderr).not.toEqual({});
   expect(settingsIn(shown.stdout), shown.stderr).toEqual(propertiesIn(java.stderr));
+});
+
+/** ZooKeeper starts without the flags of the faulty line. */
+it.each(["no-such-command", ". /none", "heap=$(( $NONE / 2 ))", "fi"])("a script with %j is refused", async (line) => {
+  const { zkServer, serve, migrate } = install([`${line}\nJVMFLAGS=${A}=still`]);
+  migrate();
+  for (const shown of [await serve(), await zkServer("bash")])
+    expect(shown.stderr).toContain("The script has an error");
 });
 
 describe.each(SHELLS)("our zkServer.sh in $bash, called $name", ({ name, path }) => {

@@ -46,7 +46,7 @@ const MAY_USE = new Map(
     client: ["protocol"],
     recipes: ["client"],
     "node-zookeeper-client": ["client"],
-    config: ["server", "storage-lmdb", "protocol"],
+    config: ["credentials", "server", "storage-lmdb", "protocol"],
     shell: ["client", "config", "credentials", "server", "protocol"],
     "zookeeper-files": ["consensus", "tree", "storage", "protocol"],
     backup: ["zookeeper-files", "consensus", "server", "tree", "storage", "protocol"],

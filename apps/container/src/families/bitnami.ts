@@ -1,10 +1,10 @@
 /** The variables and defaults of the image `bitnami/zookeeper`, on which KubeBlocks builds, too. */
-import { type Container, idOf, type Line, type Plan, Refusal, split } from "../container.ts";
+import { type Container, checkedText, idOf, type Line, type Plan, Refusal, split } from "../container.ts";
 
 type Get = (name: string) => string | undefined;
 
 const LEVELS: Readonly<Record<string, string>> = { all: "debug", trace: "debug", fatal: "error", off: "silent" };
-const SEPARATOR = /[;,\s]/;
+const SEPARATOR = /[;,\t-\r ]/;
 
 /** Each switch of a protection, and the variables that have no effect without it. They include its misspellings. */
 const SWITCHES: readonly (readonly [name: string, dependents: RegExp])[] = [
@@ -19,7 +19,7 @@ export function bitnami({ variables, read, memory }: Container): Plan {
   const get: Get = (name) => {
     const value = variables.get(name);
     const path = variables.get(`${name}_FILE`);
-    return path === undefined ? value : read(path).replace(/^\uFEFF|[\r\n]+$/g, "") || undefined;
+    return path === undefined ? value : checkedText(path, read(path).replace(/[\r\n]+$/, "")) || undefined;
   };
   for (const [name, dependents] of SWITCHES) {
     const [given] = variables.names(dependents);

@@ -1,4 +1,5 @@
 /** Where backups are: files on this machine, directories of backups, and buckets; encrypted or not. */
+
 import { readFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
@@ -10,6 +11,7 @@ import {
   type Part,
   s3Bucket,
 } from "@rookery/backup";
+import { decodeText } from "@rookery/config/internal/text";
 import { bucketAt } from "../aws/aws-settings.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 
@@ -81,7 +83,7 @@ function keysIn(path: string): string[] {
     throw new Refusal(
       "--identity takes the path of the key file, not the secret key itself, which other users could see in the process list.",
     );
-  const lines = readFileSync(path, "utf8").split(/\r?\n/);
+  const lines = decodeText(readFileSync(path)).text.split(/\r?\n/);
   const keys = lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
   if (keys.length === 0) throw new Refusal(`${path} contains no secret key. Generate one with age-keygen.`);
   return keys;

@@ -2,12 +2,14 @@
  * How commands reach a running server, on its client port or its admin port. Every wait has a deadline, and TLS has the
  * settings of the shell: a Java client's properties, from a file or from CLIENT_JVMFLAGS.
  */
+
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConnectionOptions, rootCertificates } from "node:tls";
+import { decodeText } from "@rookery/config/internal/text";
 import { ask, connectOptionsOf, whyNotServing } from "@rookery/shell/internal";
 import { InvalidArgumentError, Option } from "commander";
 import { codeOf } from "../errors.ts";
@@ -267,7 +269,7 @@ function withDefaultTrust(tls: ConnectionOptions): ConnectionOptions {
 function digestHeaderOf(file: string): string {
   let credentials: string;
   try {
-    credentials = readFileSync(file, "utf8").trim();
+    credentials = decodeText(readFileSync(file)).text.trim();
   } catch (error) {
     throw new InvalidArgumentError(`It cannot be read (${codeOf(error)}).`);
   }

@@ -116,7 +116,7 @@ function read(path: string): ReadonlyMap<string, string> {
 
 function myidOf(settings: ReadonlyMap<string, string>): string {
   try {
-    return readFileSync(join(settings.get("dataDir") ?? DEFAULT_DATA_DIR, "myid"), "utf8").trim();
+    return decodeText(readFileSync(join(settings.get("dataDir") ?? DEFAULT_DATA_DIR, "myid"))).text.trim();
   } catch {
     return settings.get("myid") ?? "1";
   }

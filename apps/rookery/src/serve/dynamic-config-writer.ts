@@ -2,6 +2,7 @@
  * Keeps the configuration files in step with reconfigs, for scripts that read them. The server itself relies on its
  * data.
  */
+import { isUtf8 } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { access, chmod, chown, copyFile, readFile, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
@@ -55,10 +56,11 @@ export async function writeConfigFiles(config: string, sources: ConfigurationInp
   if (readIfThere(dynamic.path).text !== dynamic.text) await replace(dynamic.path, Buffer.from(dynamic.text), path);
   // An operator may have edited it since the start.
   const bytes = await readFile(path);
-  const file = readIfThere(path);
-  const encoding = (["utf8", "latin1"] as const).find((one) => bytes.toString(one) === file.text);
-  if (file.text === undefined || encoding === undefined) throw new Error(`${path} is neither plain UTF-8 nor Latin-1`);
-  const text = staticTextOf({ ...file, path }, dynamic, sources);
+  // Latin-1 has a character for each byte, so comments in any other encoding are written back as they are.
+  const encoding = isUtf8(bytes) ? "utf8" : "latin1";
+  const file = { path, text: bytes.toString(encoding) };
+  if (/^\ufeff|\0/.test(file.text)) throw new Error(`${path} is not UTF-8 without a byte-order mark`);
+  const text = staticTextOf(file, dynamic, sources);
   if (text === undefined || text === file.text) return;
   await access(path, constants.W_OK);
   await copyFile(path, `${path}.bak`, constants.COPYFILE_EXCL).catch((error: NodeJS.ErrnoException) => {

@@ -5,6 +5,7 @@
 
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { decodeText } from "@rookery/config/internal/text";
 import { STATE_TABLES } from "@rookery/server";
 import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
@@ -114,6 +115,6 @@ async function fill<T>(
  * 1, which a standalone server is.
  */
 export async function myidIn(directory: string): Promise<number | undefined> {
-  const text = await readFile(join(directory, "myid"), "utf8").catch(() => "");
+  const { text } = decodeText(await readFile(join(directory, "myid")).catch(() => Buffer.alloc(0)));
   return /^\s*\d{1,10}\s*(?:[\r\n]|$)/.test(text) ? Number.parseInt(text, 10) : undefined;
 }

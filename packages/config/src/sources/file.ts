@@ -1,5 +1,5 @@
 /** The settings of zoo.cfg. */
-import { trimmed } from "../as-typed.ts";
+
 import {
   type Assignment,
   type ConfigurationInput,
@@ -15,6 +15,7 @@ import { isProtective, PROTECTIVE_KEYS } from "../protections.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { isSetting } from "../settings.ts";
 import { checkIgnoredName, checkMisread } from "../system-properties.ts";
+import { trimmed } from "../text/as-typed.ts";
 import { parseProperties } from "../text/properties.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 
@@ -31,12 +32,7 @@ export function* fromFile({ file }: ConfigurationInput): Generator<SourceItem> {
   yield* mergeNumberedLists([...last.values()]);
 }
 
-export function* entriesOf({
-  path,
-  text,
-  latin1Lines = [],
-  hasBom,
-}: NamedFile): Generator<Finding, readonly Assignment[]> {
+export function* entriesOf({ path, text, hasBom }: NamedFile): Generator<Finding, readonly Assignment[]> {
   const { entries, problems } = parseProperties(text);
   for (const { line, message } of problems)
     yield problem({ key: "", value: "", place: `${path}:${line}`, source: "file" }, message);
@@ -44,11 +40,6 @@ export function* entriesOf({
   for (const entry of entries) {
     const place = `${path}:${entry.line}`;
     const name = trimmed(entry.key);
-    if (latin1Lines.includes(entry.line))
-      yield warning(
-        "CONFIG_NOT_UTF8",
-        `${name} is not saved as UTF-8, and is read as ISO-8859-1, as by ZooKeeper (${place})`,
-      );
     const swallowed = entry.joined.filter(isEntry);
     const protective = swallowed.find((line) => isProtective(settingOf(keyOfLine(line))));
     const [shown] = protective === undefined ? swallowed : [protective];
@@ -71,10 +62,7 @@ export function* entriesOf({
     const given: Assignment = { key, ...cleanValue(entry.value), place, source: "file", entry };
     const isOverlooked = key !== name && isSetting(settingOf(key));
     // Java trims only ASCII, and takes a byte-order mark for a part of the first key.
-    const isLiteral =
-      name === entry.key &&
-      given.value === entry.value.replace(/^[\t-\r ]+|[\t-\r ]+$/g, "") &&
-      !(hasBom && entry.line === 1);
+    const isLiteral = name === entry.key && given.quoted === undefined && !(hasBom && entry.line === 1);
     if (key !== name && !isOverlooked && classifyZookeeperKey(key, given.value)?.type === "refuse")
       yield unknownKey({ ...given, key: name }, misspeltProtection(key));
     else if (!isOverlooked || (yield* checkIgnoredName(name, given))) {

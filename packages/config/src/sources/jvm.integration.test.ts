@@ -73,6 +73,10 @@ describe("the scripts beside zoo.cfg", () => {
     ["a file of VM options", "JVMFLAGS=-XX:VMOptionsFile=$ZOOCFGDIR/options"],
     ["apostrophes around the flag", `${SET}; JVMFLAGS="-Da=it's $JVMFLAGS -Db=it's"`],
     ["strict options and a wait", `set -euo pipefail; true & wait; ${SET}`],
+    ["a limit that is denied, and a missing locale", `ulimit -n -5; export LC_ALL=xx_XX; ${SET}`],
+    ["errors that it handles", `. /none 2>/dev/null; ${SET}; false`],
+    ["an early return", `${SET}; return 1; JVMFLAGS=`],
+    ["an extended pattern", `shopt -s extglob\ncase a in @(a|b)) ${SET} ;; esac; false`],
     ["binary error output", `printf '\\0\\1x\\0\\2\\0' >&2; ${SET}`],
     ["input, tracing and a background process", `set -x; read x; echo ${SET}0; (sleep 25; :) &\n${SET}`],
   ])("a script sets a JVM flag with %s", (_, script) => {
@@ -102,60 +106,39 @@ describe("the scripts beside zoo.cfg", () => {
   );
 
   it.each([
-    [`${SET}\nPASSWORD="hunter2`, "syntax error at"],
-    [`${SET}; (sleep 25; :) & exit`, "ended the shell"],
+    [`${SET}\nPASSWORD="hunter2`, "(unexpected EOF)"],
+    [`exec 2>/dev/null\nfi\n${SET}`, "(syntax error)"],
+    [`. "$ZOOCFGDIR/broken"\n${SET}`, "broken (syntax error)"],
+    [`cat <<END\n${SET}`, "has an error in line 2"],
+    [`${SET}; (sleep 25; :) >/dev/null 2>&1 & exit`, "ended the shell"],
     [`set -e; false; ${SET}`, "ended the shell"],
-  ])("a script with %j is cut short, and its plain assignments apply with a warning", (script, reason) => {
+    [': "${SECURITY:?}"', "has an error in line 1"],
+    [`${SET}\n. /none`, "has an error in line 2"],
+    ["JVMFLAGS=$(cat /none)", "(No such file)"],
+    [`JVMFLAGS=-Xmx1g ${DEMAND}=hunter2`, "(command not found)"],
+    [`export JVMFLAGS=-Xmx1g ${DEMAND}=hunter2`, "has an error in line 1"],
+    [`JVMFLAGS="-Xmx$(( / 2 ))m ${DEMAND}=hunter2"`, "has an error in line 1"],
+    [Buffer.from(`# a\n${SET}\n`, "utf16le").toString(), "save it as UTF-8"],
+  ])("the script %j stops the start for good, with the cause and the remedy", (script, cause) => {
     const input = inputOf(script);
-    const { values, warnings } = started(input);
-    expect([values, warnings]).toEqual([{ maxCnxns: 7 }, [expect.stringContaining(reason)]]);
-    expect(`${warnings}`).not.toContain("hunter2");
+    for (const each of [input, inputOf("", {}, { "zookeeper-env.sh": script })]) {
+      expect(() => started(each)).toThrow(cause);
+      expect(JSON.stringify(configure(each))).toMatch(/^(?!.*(hunter2|isTransient)).*ignoreEnvScripts=true/);
+    }
     expect(codesOf({ ...input, flags: { ignoreEnvScripts: true } })).toEqual(["JVM_SCRIPT_NOT_RUN"]);
   });
 
-  it.each([
-    ["exit", "if [ ! -r /none ]; then\n  exit 1\nfi\nJVMFLAGS=-Djava.security.auth.login.config=/none", "/none"],
-    ["set -e and an include", "set -e\n. /none", "java.env:2"],
-    ["a required variable", ': "${SECURITY:?}"\nJVMFLAGS=$SECURITY', "java.env:2"],
-    ["set -u", "set -u\nJVMFLAGS=$SECURITY", "java.env:2"],
-    ["set -e and a command", "set -e\nJVMFLAGS=$(cat /none)", "java.env:2"],
-    ["a missing file of options", "[ -r /none ] || exit 1\nJVMFLAGS=@/none", "/none cannot be read"],
-    ["exit before it drops a protection", `JVMFLAGS=${DEMAND}=hunter2\nexit\nJVMFLAGS=-Xmx1g`, "java.env:3"],
-    ["exit before it drops a file of options", "JVMFLAGS=@$ZOOCFGDIR/options\nexit\nJVMFLAGS=-Xmx1g", "java.env:3"],
-    ["exit before it extends a word", "JVMFLAGS=@$ZOOCFGDIR/options\nexit\nJVMFLAGS+=.dev", "java.env:3"],
-    ["exit before it changes a protection", `JVMFLAGS=${DEMAND}=hunter2; exit; JVMFLAGS+=" ${DEMAND}=b"`, "two values"],
-    ["exit before another variable does", `JVMFLAGS=${DEMAND}=a; exit; SERVER_JVMFLAGS=${DEMAND}=b`, "two values"],
-    ["exit before it changes a variable of JAAS", 'JVMFLAGS=-Dpw=hunter2; exit; JVMFLAGS+=" -Dpw=b"', "two values"],
-    ["set -e before it overwrites a variable", `set -e\nA=${DEMAND}=eu\nfalse\nA=-Da\nJVMFLAGS=$A`, "java.env:5"],
-    ["a syntax error in an include", `. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "broken:1"],
-    ["a syntax error in the flags", `${SET}\nJVMFLAGS="-Da=hunter2`, "java.env:2"],
-  ])("a script that fails by %s stops the start for good, whichever script it is", (_, script, place) => {
-    const inputs = [inputOf(script), inputOf("", {}, { "zookeeper-env.sh": script })];
-    const outcomes = inputs.map((input) => configure(input));
-    expect(outcomes.map(({ ok }) => ok)).toEqual([false, false]);
-    expect(JSON.stringify(outcomes[0])).toContain(place);
-    expect(JSON.stringify(outcomes)).not.toMatch(/hunter2|isTransient/);
-  });
+  it.each([`fi\n${SET}`, `. /none\n${SET}`, `break\n. /none`])(
+    "%j stops the start through our zkEnv.sh too",
+    (script) => {
+      expect(() => started(throughZkEnv(inputOf(script)))).toThrow("has an error");
+    },
+  );
 
-  it("a script that is cut short weakens no protection", () => {
-    const script = `[ "$STAGE" = test ] || exit\nJVMFLAGS="-Dzookeeper.skipACL=yes ${DEMAND}=eu"`;
-    expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"] });
-  });
-
-  it("a script that is cut short changes no protection of Debian's script", () => {
-    const input = inputOf(`exit\nJVMFLAGS=${DEMAND}=b`, {}, { environment: `JAVA_OPTS=${DEMAND}=a` });
-    expect(() => started(input)).toThrow(`${DEMAND} has two values`);
-  });
-
-  it("a script that is cut short may repeat a protection, and override another flag", () => {
-    const script = `JVMFLAGS="${DEMAND}=eu -Dzookeeper.maxCnxns=1"; exit; JVMFLAGS+=" ${DEMAND}=eu -Dzookeeper.maxCnxns=7"`;
-    expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"], maxCnxns: 7 });
-  });
-
-  it("a flag may switch off the protection of a script that is cut short", () => {
-    const input = inputOf("JVMFLAGS=-Dzookeeper.sessionRequireClientSASLAuth=true; exit");
-    const flags = { sessionRequireClientSASLAuth: "false" };
-    expect(codesOf({ ...input, flags })).toEqual(["JVM_SCRIPT_INCOMPLETE", "JVM_SCRIPT_PROTECTION_OFF"]);
+  it("a link to a missing script stops the start", () => {
+    const input = inputOf(undefined);
+    symlinkSync("none", input.at("java.env"));
+    expect(() => started(input)).toThrow("cannot be read");
   });
 
   it("an unreadable script or file of options stops the start", () => {
@@ -164,66 +147,31 @@ describe("the scripts beside zoo.cfg", () => {
       read: (path: string) =>
         path === input.at(name) ? { text: undefined, missing: false, reason: "EACCES" } : read(path),
     });
-    expect(() => started(closing(inputOf(SET), "java.env"))).toThrow("cannot be read: EACCES");
+    for (const name of ["java.env", "environment"])
+      expect(() => started(closing(inputOf(SET), name))).toThrow("cannot be read: EACCES");
     expect(() => started(inputOf("JVMFLAGS=@/none"))).toThrow("/none cannot be read");
   });
 
-  it.each([
-    [
-      "exports",
-      `export ZOO_LOG_DIR=/log JAVA=$JAVA_HOME/bin/java\nexport SERVER_JVMFLAGS=-Xmx1g\nexport SERVER_JVMFLAGS="$SERVER_JVMFLAGS ${DEMAND}=$SITE"`,
-    ],
-    [
-      "several lines",
-      `JVMFLAGS="-Xmx1g \\\n  ${DEMAND}=a#b\n  -Dzookeeper.skipACL=yes" # -Dzookeeper.maxCnxns=1\nexport JVMFLAGS`,
-    ],
-    ["quotes", `A='$SITE;'; JVMFLAGS=${DEMAND}="\\$\${A}"'x'$SITE`],
-    ["defaults and additions", `JVMFLAGS="\${JVMFLAGS:--Xmx1g} $NONE"\nJVMFLAGS+=" ${DEMAND}=\${SITE:-us}$HOSTNAME"`],
-    ["a file of options", "JVMFLAGS=@$ZOOCFGDIR/options"],
-  ])("a script of assignments with %s has the same effect without bash", (_, script) => {
-    const { values } = started(inputOf(script, { SITE: "eu" }));
-    const input = inputOf(script, { PATH: "/none", SITE: "eu" });
-    expect(values).not.toEqual({});
-    expect(started(input).values).toEqual(values);
-    expect(codesOf(input)).toContain("JVM_SCRIPT_INCOMPLETE");
-  });
-
-  it("without bash a computed flag stops the start, and no script is no reason to warn", () => {
+  it("without bash a script stops the start, and no script is no reason to warn", () => {
     const withoutBash = (script?: string) => started(inputOf(script, { PATH: "/none" }));
-    expect(() => withoutBash(`SITE=$(hostname)\nJVMFLAGS=${DEMAND}=$SITE`)).toThrow(/java\.env:2.*needs bash/);
+    expect(() => withoutBash(SET)).toThrow("needs bash");
     expect(withoutBash().warnings).toEqual([]);
   });
 
   it.each(["$ZOOCFGDIR/a+b", "=file://localhost$ZOOCFGDIR/a+b", "file:$ZOOCFGDIR/a%2Bb"])(
-    "without bash the JAAS file %s applies",
+    "the JAAS file %s applies",
     (place) => {
       const jaas = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="hunter2"; };';
-      const input = inputOf(`JVMFLAGS=-Djava.security.auth.login.config=${place}`, { PATH: "/none" }, { "a+b": jaas });
+      const input = inputOf(`JVMFLAGS=-Djava.security.auth.login.config=${place}`, {}, { "a+b": jaas });
       expect(Object.keys(started(input).values)).toEqual(["java.security.auth.login.config"]);
     },
   );
 
   it("a script is killed at its deadline, and a start that fails for that reason may be tried again", () => {
     const input = inputOf(`trap '' TERM; JVMFLAGS=${DEMAND}=$(sleep 600)`);
-    expect(jvmOf(input, "run", new Map(), 200).findings[0]).toMatchObject({
+    expect(jvmOf(input, "run", 200).findings[0]).toMatchObject({
       problem: { isTransient: true, message: expect.stringContaining("did not finish within 0.2 s") },
     });
-  });
-
-  it("a script continues after an error in arithmetic", () => {
-    const { values, warnings } = started(inputOf(`heap=$(( / 2 ))\n${SET.replace("7", "$((3 + 4))")}`));
-    expect([values, warnings]).toEqual([{ maxCnxns: 7 }, [expect.stringMatching(/failed: \S+java\.env:1$/)]]);
-  });
-
-  it("a protection that a script names in vain gets a warning with its line, also through our zkEnv.sh", () => {
-    const input = inputOf(`if [ -r /none ]; then\n  JVMFLAGS=${DEMAND}=hunter2\nfi`);
-    const expected = [`a script names a protection that is not in force: ${DEMAND} (${input.at("java.env")}:2)`];
-    expect([started(input).warnings, started(throughZkEnv(input)).warnings]).toEqual([expected, expected]);
-  });
-
-  it("a protection in an include that is skipped gets a warning", () => {
-    const input = inputOf('if false; then . "$ZOOCFGDIR/more"; fi', {}, { more: `JVMFLAGS=${DEMAND}=eu` });
-    expect(started(input).warnings).toEqual([expect.stringContaining(`${DEMAND} (${input.at("more")}:1)`)]);
   });
 
   it("the java.env beside zoo.cfg counts in addition to that in another ZOOCFGDIR, and wins", () => {
@@ -232,7 +180,6 @@ describe("the scripts beside zoo.cfg", () => {
     expect(started(input)).toMatchObject({ values: { maxCnxns: 7, ensembleAuthName: ["old"] }, warnings: [] });
     const { variables } = throughZkEnv(input);
     expect(started({ ...input, variables }).values).toEqual(started(input).values);
-    expect(started({ ...input, variables: { PATH: "/none" } }).values).toEqual(started(input).values);
   });
 
   it("Debian's environment gives its JAVA_OPTS, and nothing else", () => {
@@ -243,13 +190,12 @@ describe("the scripts beside zoo.cfg", () => {
     expect(started(inputOf(undefined, {}, { environment: "GREETING=hello there" })).notices).toEqual([]);
   });
 
-  it("a script gets a warning for a failing line, and if it is world-writable", () => {
-    const input = inputOf(`${SET}\nhunter2\nfalse`);
-    expect(started(inputOf(`eval "("\n${SET}`)).values).toEqual({ maxCnxns: 7 });
+  it("a script gets a warning if it is world-writable", () => {
+    const input = inputOf(SET);
     chmodSync(input.at("java.env"), 0o666);
     expect(started(input)).toMatchObject({
       values: { maxCnxns: 7 },
-      warnings: [expect.stringContaining("chmod o-w"), expect.stringMatching(/failed: \S+java\.env:2$/)],
+      warnings: [expect.stringContaining("chmod o-w")],
     });
   });
 
@@ -302,20 +248,8 @@ describe("the scripts beside zoo.cfg", () => {
     writeFileSync(input.at("secret dir/env"), `JVMFLAGS=${DEMAND}=eu\n`, { mode: 0o644 });
     symlinkSync("secret dir/env", input.at("link"));
     chownSync(input.at("java.env"), 54_321, 0);
-    expect(started(throughZkEnv(input)).values).toEqual({ ensembleAuthName: ["eu"] });
+    expect(started({ ...throughZkEnv(input), isServer: true }).values).toEqual({ ensembleAuthName: ["eu"] });
     expect(started({ ...input, isServer: true })).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });
-    const other = configure(input);
-    const reports = other.ok ? other.configuration.notices : other.problems;
-    expect(JSON.stringify(reports)).toMatch(/JVM_SCRIPT_RUN_AS_OWNER|cannot read/);
-  });
-
-  it.runIf(IS_ROOT).each([
-    ["CRLF", "echo 1 >/none.log\r\n", ""],
-    ["an include", '. "$ZOOCFGDIR/more"\n', "echo 1 >/none.log"],
-  ])("a denied write in a script with %s is only a failed command", (_, first, more) => {
-    const input = inputOf(`${first}${WHO}`, {}, { more });
-    chownSync(input.at("java.env"), 54_321, 0);
-    expect(codesOf(input)).toContain("JVM_SCRIPT_COMMAND_FAILED");
   });
 
   it.runIf(IS_ROOT)("another user's script may name a file that only root can read, and test that it exists", () => {
@@ -325,36 +259,28 @@ describe("the scripts beside zoo.cfg", () => {
     expect(started(input)).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });
   });
 
-  it.runIf(IS_ROOT)("root's zkEnv.sh sources another user's script in its own shell, without traps", () => {
-    const input = inputOf(`${WHO}; umask 077; export TRAPS="$(trap)" NODE_OPTIONS=x`);
+  it.runIf(IS_ROOT)("root's zkEnv.sh sources another user's script in its own shell", () => {
+    const input = inputOf(`${WHO}; umask 077; export NODE_OPTIONS=x`);
     chownSync(input.at("java.env"), 54_321, 0);
     const { variables, stderr } = throughZkEnv(input);
     expect([variables, stderr]).toMatchObject([
-      { JVMFLAGS: "-Dzookeeper.superUser=0", MASK: "0077", TRAPS: "", NODE_OPTIONS: "x" },
+      { JVMFLAGS: "-Dzookeeper.superUser=0", MASK: "0077", NODE_OPTIONS: "x" },
       "",
     ]);
   });
 
-  it.runIf(IS_ROOT).each([`JVMFLAGS=${DEMAND}=eu`, '. "$ZOOCFGDIR/more"', "JVMFLAGS=@/options"])(
-    "a stranger's script with %s stops the start, because it may set a protection",
-    (script) => {
-      const input = inputOf(script);
+  it.runIf(IS_ROOT)(
+    "a stranger's script in a directory that everybody can write to is not run, and stops the start",
+    () => {
+      const input = inputOf(`mkdir "$ZOOCFGDIR/ran"; ${SET}`, {}, { "zoo.cfg": "" });
       chmodSync(input.at(""), 0o1777);
       chownSync(input.at("java.env"), 54_321, 0);
       for (const each of [input, throughZkEnv(input)]) expect(() => started(each)).toThrow("belongs to another user");
+      expect(existsSync(input.at("ran"))).toBe(false);
+      chownSync(input.at("zoo.cfg"), 54_321, 0);
+      expect(started(input).values).toEqual({ maxCnxns: 7 });
     },
   );
-
-  it.runIf(IS_ROOT)("a stranger's script in a directory that everybody can write to is not run", () => {
-    const input = inputOf(`mkdir "$ZOOCFGDIR/ran"; ${SET}`, {}, { "zoo.cfg": "" });
-    chmodSync(input.at(""), 0o1777);
-    chownSync(input.at("java.env"), 54_321, 0);
-    for (const each of [input, throughZkEnv(input)])
-      expect([started(each).values, codesOf(each)]).toEqual([{}, ["JVM_SCRIPT_UNTRUSTED"]]);
-    expect(existsSync(input.at("ran"))).toBe(false);
-    chownSync(input.at("zoo.cfg"), 54_321, 0);
-    expect(started(input).values).toEqual({ maxCnxns: 7 });
-  });
 
   it.runIf(IS_ROOT).each([
     ["a link", "../open/link", "../conf/more"],
@@ -370,14 +296,12 @@ describe("the scripts beside zoo.cfg", () => {
     const starts = () => [{ ...input, isServer: true }, throughZkEnv(input)];
     for (const each of starts()) expect([started(each).values, codesOf(each)]).toEqual([{ maxCnxns: 7 }, []]);
     lchownSync(input.at("../open/link"), 54_321, 0);
-    for (const each of starts()) expect([started(each).values, codesOf(each)]).toEqual([{}, ["JVM_SCRIPT_UNTRUSTED"]]);
+    for (const each of starts()) expect(() => started(each)).toThrow("belongs to another user");
   });
 
   it.each([
     [`\uFEFF${SET}\r\n`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
     [`[ -d "$ZOOKEEPER_PREFIX/conf" ] && ${SET}`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
-    [`fi\n${SET}`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
-    [`fi\nJVMFLAGS=${DEMAND}=$NONE`, { ok: false }],
   ])("a script has the same effect through our zkEnv.sh: %j", (script, outcome) => {
     expect(configure(throughZkEnv(inputOf(script)))).toMatchObject(outcome);
   });
@@ -402,6 +326,15 @@ describe("flags for a JVM", () => {
     const input = inputOf(undefined, variables);
     const outcome = configure({ ...input, file: { ...input.file, text } });
     expect(outcome.ok ? outcome.configuration.values.skipACL : "refused").toBe(skipACL);
+  });
+
+  it.each([
+    ["-Dzookeeper.superUser=ann bob", "follows -Dzookeeper.superUser"],
+    [`-Dzookeeper.maxCnxns=7\u00a0${DEMAND}=eu`, "a space that is not ASCII"],
+    ["-Dsecret=caf\ufffd", "not UTF-8"],
+  ])("the flags %j stop the start, since a part of them would be lost", (JVMFLAGS, cause) => {
+    expect(() => started(inputOf(undefined, { JVMFLAGS }))).toThrow(cause);
+    expect(() => started(inputOf("JVMFLAGS=@$ZOOCFGDIR/options", {}, { options: JVMFLAGS }))).toThrow(cause);
   });
 
   it("JVM flags without effect are listed in one line, without their values", () => {

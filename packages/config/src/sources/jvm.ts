@@ -9,13 +9,12 @@ import { cleanValue, isRemoved, misspeltProtection, unknownKey } from "../keys.t
 import { isProtective, PROTECTIVE_KEYS } from "../protections.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { isSetting } from "../settings.ts";
-import { checkIgnoredName, checkMisread, isPropertyName, jvmFlagOf } from "../system-properties.ts";
-import { argumentsOf, jaasFilePath, propertyOf, quotedWordsOf, wordsOf } from "../text/jvm-flags.ts";
+import { checkIgnoredName, checkMisread, isPropertyName, jvmFlagOf, weakens } from "../system-properties.ts";
+import { argumentsOf, faultOfFlag, jaasFilePath, propertyOf, quotedWordsOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { mergeNumberedLists } from "./file.ts";
 import type { Flag } from "./scripts/context.ts";
 import { evaluateScripts } from "./scripts/evaluate.ts";
-import { weakens } from "./scripts/protection.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
 const VARIABLES = [
@@ -37,28 +36,21 @@ const LOGGING_PROPERTIES = /^zookeeper\.(log|auditlog|tracelog|root|console|jmx)
 
 /**
  * The command line that a JVM would have, its system properties, and what was found while it was put together.
- * @param settings - The values from the sources with higher precedence, by key.
  */
-export function jvmOf(
-  input: ConfigurationInput,
-  scripts: "run" | "ignored" | "unneeded",
-  settings: ReadonlyMap<string, string> = new Map(),
-  timeoutMs = 20_000,
-) {
+export function jvmOf(input: ConfigurationInput, scripts: "run" | "ignored" | "unneeded", timeoutMs = 20_000) {
   const expand = (pattern: RegExp, split: typeof wordsOf) => (flag: Flag) => {
     const [, path] = pattern.exec(flag.word) ?? [];
     if (path === undefined || scripts === "unneeded") return [flag];
     const file = input.read(resolve(path));
-    if (file.text !== undefined) return split(file.text).map((word): Flag => ({ word, place: path }));
+    if (file.text !== undefined) return flagsOf(split(file.text), path);
     return [{ ...flag, fault: `The file of JVM options ${path} cannot be read: ${file.reason}` }];
   };
   const flagsIn = (variable: string, value: string, place: string) =>
-    (JAVA_VARIABLE.test(variable) ? wordsOf(value) : wordsOfShell(value))
-      .map((word): Flag => ({ word, place }))
+    flagsOf(JAVA_VARIABLE.test(variable) ? wordsOf(value) : wordsOfShell(value), place)
       .flatMap(expand(/^@([^@].*)/, argumentsOf))
       .flatMap(expand(/^-XX:VMOptionsFile=(.+)/, wordsOf));
   const inherited = VARIABLES.flatMap((name) => flagsIn(name, input.variables[name] ?? "", `variable ${name}`));
-  const evaluation = { inherited, settings, isIgnored: scripts === "ignored", names: VARIABLES, flagsIn, timeoutMs };
+  const evaluation = { inherited, isIgnored: scripts === "ignored", names: VARIABLES, flagsIn, timeoutMs };
   const { flags, findings } =
     scripts === "unneeded" || input.file === undefined
       ? { flags: inherited, findings: [] }
@@ -70,11 +62,18 @@ export function jvmOf(
   return { flags, properties, findings: [...findings, ...faults] };
 }
 
+function flagsOf(words: readonly string[], place: string): Flag[] {
+  return words.map((word, at) => {
+    const fault = faultOfFlag(word, at, words);
+    return { word, place, ...(fault !== undefined && { fault: `Word ${at + 1} of these JVM flags ${fault}` }) };
+  });
+}
+
 /** A shell passes the quotes in a variable on to Java. They are removed here, unless that would weaken a protection. */
 function wordsOfShell(value: string): readonly string[] {
   return quotedWordsOf(value).flatMap((word) => {
     const words = wordsOf(word);
-    return word.startsWith("-D") && words.some((word) => weakens({ word })) ? word : words;
+    return word.startsWith("-D") && words.some(weakens) ? word : words;
   });
 }
 

@@ -31,51 +31,23 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
     return { at, run };
   }
 
-  it.each(["JVMFLAGS=-Da\n", "\uFEFFJVMFLAGS=-Da\r\n"])("passes on the flags of %j, as sourced", (script) => {
-    expect(install(script, "set -eu").run().stdout).toBe("flags=-Da sourced=yes listens\n");
+  it.each(["JVMFLAGS=-Da\n", "\uFEFFJVMFLAGS=-Da\r\n"])("passes on the flags of %j", (script) => {
+    expect(install(script, "set -eu").run().stdout).toBe("flags=-Da sourced= listens\n");
   });
 
-  it.each([
-    ["UTF-16", Buffer.from("\uFEFFJVMFLAGS=-Da\r\n", "utf16le")],
-    ["UTF-16 whose bytes look like quotes", Buffer.from("# 上大\nJVMFLAGS=-Da\n# 上大\n", "utf16le")],
-    ["UTF-16 that bash takes for a binary file", Buffer.from(`# ${"long ".repeat(100)}\nJVMFLAGS=-Da\n`, "utf16le")],
-    ["lines that end in CR CR LF", "if true; then\r\r\ntrue\r\r\nfi\r\r\nJVMFLAGS=-Da\r\r\n"],
-    ["lines that end in CR", "#!/bin/bash\rJVMFLAGS=-Da\r"],
-  ])("leaves a script to the server if it has %s", (_, script) => {
-    expect(install(script).run().stdout).toMatch(/ sourced= listens\n$/);
-  });
-
-  it("leaves the scripts to the server if it has not reached one", () => {
+  it("leaves the scripts to the server, also if it has not reached one", () => {
     expect(install("JVMFLAGS=-Da", "set -a; break").run().stdout).toBe("flags= sourced= listens\n");
   });
 
   it("keeps a command that a script calls from running that script again", () => {
     const { stdout } = install('"$ZOOBINDIR/rookery"; JVMFLAGS=-Da').run();
-    expect(stdout).toBe("flags= sourced=yes listens\nflags=-Da sourced=yes listens\n");
-  });
-
-  it("does not mark a script that has failed at an extended pattern", () => {
-    const script = "case a in @(a|b)) ;; esac\nJVMFLAGS=-Da\nfalse";
-    expect(install(script).run().stdout).not.toContain("sourced=yes");
-    expect(install(`shopt -s extglob\n${script}`).run().stdout).toBe("flags=-Da sourced=yes listens\n");
-  });
-
-  it("marks a script only if it can be parsed in this shell's mode", () => {
-    // Only POSIX mode takes the quote inside the braces literally, and so finds an open one behind them.
-    const script = `set -o posix\n: "\${A-'}"'}"\nJVMFLAGS=-Da`;
-    expect(install(script).run().stdout).not.toContain("sourced=yes");
-  });
-
-  it("marks no script whose syntax could not be checked", () => {
-    const { stdout } = install("JVMFLAGS=-Da\ntr() { return 127; }\nfalse").run();
-    expect(stdout).toMatch(/^flags=-Da /);
-    expect(stdout).not.toContain("sourced=yes");
+    expect(stdout).toBe("flags= sourced=yes listens\nflags=-Da sourced= listens\n");
   });
 
   it("starts a server although a line that was added to zkEnv.sh has failed", () => {
     const { at, run } = install("JVMFLAGS=-Da");
     appendFileSync(at("bin/zkEnv.sh"), "[ -f /none ] && . /none\n");
-    expect(run().stdout).toBe("flags=-Da sourced=yes listens\n");
+    expect(run().stdout).toBe("flags=-Da sourced= listens\n");
   });
 
   it("starts no server if the shell cannot parse zkEnv.sh", () => {
@@ -91,11 +63,15 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
     expect(readFileSync(at("data/zookeeper_server.pid"), "utf8")).toMatch(/^\d+$/);
   });
 
-  it.each(["\n", "\r\n"])("lets set -e stop the start, with the line ending %j", (end) => {
-    expect(install(["set -e", "false", "true", ""].join(end)).run()).toMatchObject({ status: 1, stdout: "" });
-  });
+  it.each(["set -e\nfalse\ntrue\n", "set -e\r\nfalse\r\ntrue\r\n", "exit 0"])(
+    "refuses the start after %j",
+    (script) => {
+      const stderr = expect.stringMatching(/java\.env ended the shell.*move its settings/);
+      expect(install(script).run()).toMatchObject({ status: 2, stdout: "", stderr });
+    },
+  );
 
-  it.each(["\n", "\r\n"])("stops at a missing include only as sh, like ZooKeeper's, with the line ending %j", (end) => {
-    expect(install(`. /none${end}`).run().status).toBe(shell === "sh" ? 1 : 0);
+  it.each(["\n", "\r\n"])("leaves a missing include to the server, except as sh, with the line ending %j", (end) => {
+    expect(install(`. /none${end}`).run().status).toBe(shell === "sh" ? 2 : 0);
   });
 });

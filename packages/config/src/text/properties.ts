@@ -5,6 +5,7 @@
  * Source: OpenJDK 17, java.util.Properties, LineReader and load0; `properties.integration.test.ts` compares with it
  * where there is a JVM.
  */
+import { isUndecoded, NOT_TEXT } from "@rookery/credentials/internal";
 
 /** One `key = value`, in file order. If a key is there twice, the later entry counts. */
 export interface PropertyEntry {
@@ -18,7 +19,7 @@ export interface PropertyEntry {
   readonly joined: readonly string[];
 }
 
-/** A line that cannot be read. Java throws for the whole file. */
+/** A line that cannot be read. The caller must refuse the file. */
 export interface PropertyProblem {
   readonly line: number;
   readonly message: string;
@@ -36,7 +37,8 @@ export function parseProperties(text: string): Properties {
     const { keyEnd, valueStart } = split(logical);
     const key = unescaped(logical.slice(0, keyEnd));
     const value = unescaped(logical.slice(valueStart));
-    if (key === undefined || value === undefined) {
+    if (isUndecoded(logical)) problems.push({ line, message: `The file ${NOT_TEXT}` });
+    else if (key === undefined || value === undefined) {
       problems.push({ line, message: "\\u must be followed by four hexadecimal digits (a plain backslash is \\\\)" });
     } else {
       const joined = joints.map((joint, at) => logical.slice(joint, joints[at + 1]));

@@ -2,6 +2,7 @@
 import { delimiter, join } from "node:path";
 import { SaslError } from "../logins/exchange.ts";
 import type { Files } from "../logins/files.ts";
+import { isUndecoded, NOT_TEXT } from "../text.ts";
 
 const FILES_MAX = 256;
 /** The copies that editors and package managers leave behind do not count. */
@@ -35,6 +36,7 @@ export function readKrb5Conf(paths: string, files: Files, onMissing?: (path: str
       .replace(/=\s+\{/g, "= {")
       .split("\n")
       .map((one) => one.trim())) {
+      if (isUndecoded(line.replace(/(^|\s)[#;].*/, ""))) throw new SaslError(`${path} ${NOT_TEXT}`);
       const [, directory, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
       const [, section] = /^\[(.+?)\]/.exec(line) ?? [];
       const [, key, value = ""] = /^([^#;=\s]+?)\*?\s*=\s*(.*)$/.exec(line) ?? [];

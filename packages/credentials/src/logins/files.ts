@@ -1,5 +1,6 @@
 /** The files that a JAAS file and krb5.conf lead to. */
 import { readdirSync, readFileSync } from "node:fs";
+import { decodeText } from "../text.ts";
 
 export interface Files {
   /** A file's text, or why there is none. */
@@ -11,7 +12,7 @@ export interface Files {
 export const REAL_FILES: Files = {
   read(path) {
     try {
-      return { text: readFileSync(path, "utf8") };
+      return decodeText(readFileSync(path));
     } catch (error) {
       const { code = "unknown error" } = error as NodeJS.ErrnoException;
       return { text: undefined, missing: code === "ENOENT", reason: code };

@@ -3,6 +3,7 @@
  * `Section { module flag name=value …; … };`. What Java refuses is refused here, too, except numbers without quotes.
  */
 import { sep } from "node:path";
+import { isUndecoded, NOT_TEXT } from "../text.ts";
 
 /** One login module of a section. */
 export interface JaasModule {
@@ -27,6 +28,7 @@ export class JaasError extends Error {
 
 const FLAGS = ["required", "requisite", "sufficient", "optional"];
 const BYTES_MAX = 1 << 20;
+const UNDECODED = `the file ${NOT_TEXT}`;
 
 interface Token {
   readonly text: string | undefined;
@@ -133,8 +135,6 @@ function tokensOf(text: string): readonly Token[] {
   const pattern = /\s+|\/\/.*|\/\*[\s\S]*?\*\/|"((?:[^"\\\r\n]|\\[^\r\n])*)"|([\w$*.\-\u0080-\uffff]+)|([{}=;])/y;
   const tokens: Token[] = [];
   let line = 1;
-  // Editors on Windows put a byte order mark at the beginning of a file.
-  pattern.lastIndex = text.startsWith("\ufeff") ? 1 : 0;
   while (pattern.lastIndex < text.length) {
     const from = pattern.lastIndex;
     const match = pattern.exec(text);
@@ -144,7 +144,8 @@ function tokensOf(text: string): readonly Token[] {
       continue;
     }
     const [all, quoted, bare, sign] = match;
-    if (quoted !== undefined) tokens.push({ text: unescaped(quoted), sign: undefined, line, quoted: true });
+    if (isUndecoded(quoted ?? bare ?? "")) tokens.push({ text: undefined, sign: undefined, line, fault: UNDECODED });
+    else if (quoted !== undefined) tokens.push({ text: unescaped(quoted), sign: undefined, line, quoted: true });
     else if (bare !== undefined) tokens.push({ text: bare, sign: undefined, line });
     else if (sign !== undefined) tokens.push({ text: undefined, sign, line });
     line += all.split(/\r\n|\n|\r/).length - 1;
@@ -153,6 +154,7 @@ function tokensOf(text: string): readonly Token[] {
 }
 
 function unexpected(sign: string): string {
+  if (isUndecoded(sign)) return UNDECODED;
   if (sign === '"') return "unterminated string";
   if (sign === "#") return "a comment begins with // here, not with #";
   return `${JSON.stringify(sign)} must be in double quotes`;

@@ -12,7 +12,9 @@ import {
   chainOf,
   chosenEntries,
   keyOptions,
+  NOT_TEXT,
   nextChoiceMs,
+  passwordIn,
   Revocation,
   type RevocationList,
   readRevocationLists,
@@ -184,9 +186,8 @@ async function listsOf(read: Read, options: SettledTlsOptions): Promise<Material
 
 async function openStore(read: Read, path: string, password = "", passwordPath: string | undefined): Promise<KeyStore> {
   const bytes = await read(path);
-  // One trailing newline is removed, as in ZooKeeper.
-  const secret =
-    passwordPath === undefined ? password : (await read(passwordPath)).toString("utf8").replace(/^\uFEFF|\r?\n$/g, "");
+  const secret = passwordPath === undefined ? password : passwordIn(await read(passwordPath));
+  if (secret === undefined) throw new StoreError(`${passwordPath} ${NOT_TEXT}`);
   try {
     return await readKeyStore(bytes, secret);
   } catch (error) {

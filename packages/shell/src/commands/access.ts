@@ -41,8 +41,8 @@ export const setAcl: Command = {
     "setAcl -R /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa,world:anyone:r": "recursively",
   },
   argumentsMin: 2,
-  async run({ options, words: [path = "", text = ""], zk, line, note, failed, progress, signal }) {
-    const acl = aclFor(text, path, note);
+  async run({ options, words: [path = "", text = ""], zk, line, failed, progress, signal }) {
+    const acl = aclFor(text, path);
     const version = options.has("v") ? intOf(options.get("v") as string, "-v") : -1;
     checkPath(path);
     if (!options.has("R")) {
@@ -78,6 +78,7 @@ export const addauth: Command = {
   examples: { "addauth digest ann:secret": "kept out of the history file" },
   words: ["digest"],
   argumentsMin: 1,
+  argumentsMax: 2,
   async run({ words: [scheme = "", auth = ""], zk, shell }) {
     await zk.addAuth(scheme, auth);
     shell.rememberAuth(scheme, auth);

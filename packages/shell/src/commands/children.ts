@@ -14,7 +14,6 @@ export const children: Command = {
   },
   examples: { "children --limit 10 /app": "the first ten by name" },
   argumentsMin: 1,
-  argumentsMax: 1,
   async run({ options, words, zk, signal, output, item }) {
     const path = words[0] as string;
     checkPath(path);

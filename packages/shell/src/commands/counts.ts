@@ -8,6 +8,7 @@ export const getEphemerals: Command = {
   summary: "list this session's ephemerals",
   options: {},
   examples: { getEphemerals: "", "getEphemerals /app": "only those with this path prefix" },
+  argumentsMax: 1,
   async run({ words: [path], zk, line, output, signal }) {
     const paths = await zk.getEphemerals(path === undefined ? "/" : checkPath(path), { signal });
     line(`[${paths.map((each) => output.part(each)).join(", ")}]`);

@@ -15,7 +15,6 @@ export const edit: Command = {
   options: {},
   examples: { "edit /app/config": "not written if somebody else has changed it meanwhile" },
   argumentsMin: 1,
-  argumentsMax: 1,
   async run({ words: [text = ""], zk, shell, line, signal }) {
     const path = checkPath(text);
     const { data, stat } = await zk.get(path, { signal });

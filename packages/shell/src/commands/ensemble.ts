@@ -105,9 +105,13 @@ function membersOf(path: string): string {
   } catch (error) {
     throw new Failure(`Error processing ${path}${(error as Error).message}`);
   }
-  const lines = parseProperties(text)
-    .entries.filter(({ key }) => /^(server|group|weight)\./.test(key))
-    .map(({ key, value }) => `${key}=${value}`);
+  const { entries, problems } = parseProperties(text);
+  const members = entries.filter(({ key }) => key !== "version");
+  // A misspelt line would remove its server from the ensemble.
+  const stray = members.find(({ key }) => !/^(server|group|weight)\./.test(key));
+  const [problem = stray && { ...stray, message: `${stray.key} is not server.N, group.N or weight.N` }] = problems;
+  if (problem !== undefined) throw new Failure(`Error processing ${path}, line ${problem.line}: ${problem.message}`);
+  const lines = members.map(({ key, value }) => `${key}=${value}`);
   if (lines.length === 0) throw new Failure(`Error processing ${path}: no line begins with server.`);
   return lines.join("\n");
 }

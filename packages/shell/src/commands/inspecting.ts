@@ -18,6 +18,7 @@ export const tree: Command = {
     s: { help: "with the size of each znode's data" },
   },
   examples: { "tree /app": "", "tree -d 1 /": "the root's children" },
+  argumentsMax: 1,
   async run({ options, words: [path = "/"], zk, item, output, progress, signal }) {
     const root = checkPath(path);
     const depthMax = options.has("d") ? countOf(options.get("d") as string, "-d") : Number.POSITIVE_INFINITY;
@@ -87,6 +88,7 @@ export const find: Command = {
     "find / -size +100k -l": "find large znodes",
     "find /app -ephemeral -older 7d": "find old ephemerals",
   },
+  argumentsMax: 1,
   async run(run) {
     const {
       options,
@@ -167,6 +169,7 @@ export const grep: Command = {
   },
   examples: { "grep -i 'jdbc:.*prod' /app": "", "grep -lF 10.0.0.7 /": "who names this address" },
   argumentsMin: 1,
+  argumentsMax: 2,
   async run({ options, words: [text = "", path = "/"], zk, item, output, progress, failed, signal }) {
     const root = checkPath(path);
     const pattern = patternOf(options.has("F") ? escaped(text) : text, options.has("i"));
@@ -224,6 +227,7 @@ export const du: Command = {
     d: { value: "depth", help: "depth at which subtrees are summed, default 1" },
   },
   examples: { "du /": "", "du -d 3 -n 50 /app": "" },
+  argumentsMax: 1,
   async run({ options, words: [path = "/"], zk, item, output, progress, failed, signal }) {
     const root = checkPath(path);
     const countMax = options.has("n") ? countOf(options.get("n") as string, "-n") : 20;

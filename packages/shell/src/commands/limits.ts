@@ -24,6 +24,7 @@ export const limits: Command = {
     "A change needs the credentials of super. ZooKeeper and earlier releases store the limits, but do not enforce them.",
   ],
   words: ["set", "remove"],
+  argumentsMax: Number.POSITIVE_INFINITY,
   async run(run) {
     const found = await changed(run, changeOf(run.words));
     const lines = Object.entries(found).map(([target, values]) =>

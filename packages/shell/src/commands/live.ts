@@ -13,6 +13,7 @@ export const watch: Command = {
   summary: "show changes as they happen, until Ctrl+C",
   options: { r: { help: "include descendants" }, d: { help: "also print the znode's data" } },
   examples: { "watch -r /app": "", "watch -rd /app/config": "" },
+  argumentsMax: 1,
   async run(run) {
     const {
       options,
@@ -82,7 +83,7 @@ export const top: Command = {
     const intervalMs = durationMs(options.get("i") ?? "2s", "-i");
     const isLive = output.isTerminal && !isJson;
     const times = Number(options.get("n") ?? (isLive ? Number.POSITIVE_INFINITY : 1));
-    if (!(times >= 1)) throw new Failure("-n must be an integer above 0");
+    if (!/^[1-9]\d*$/.test(options.get("n") ?? "1")) throw new Failure("-n must be an integer above 0");
     const addresses = addressesOf(shell.servers);
     let before: readonly Sample[] = [];
     for (let time = 0; time < times; time++) {

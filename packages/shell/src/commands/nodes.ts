@@ -1,11 +1,11 @@
 /** zkCli's commands for znodes: create, delete, deleteall, get, set, ls, stat, sync. */
 import { type Acl, type Client, type CreateOptions, isCoordinationError, type Stat } from "@rookery/client";
-import { aclOf } from "../acl-text.ts";
+import { aclEntryOf } from "../acl-text.ts";
 import { allChildren } from "../all-children.ts";
 import { intOf } from "../arguments.ts";
 import type { Command, Run } from "../command.ts";
 import { dataJson } from "../data-text.ts";
-import { Failure } from "../failure.ts";
+import { Failure, RefusedLine } from "../failure.ts";
 import { hexDump } from "../hex-dump.ts";
 import { statJson, statLines } from "../stat-text.ts";
 import { again, childPath, parentPath, unlessGone, walk } from "../walk.ts";
@@ -35,12 +35,13 @@ export const create: Command = {
     "create /app/secret x digest:ann:hash=:cdrwa": "only for ann; `help setAcl` has more",
   },
   argumentsMin: 1,
+  argumentsMax: 3,
   async run({ options, words: [path = "", data, acl], zk, shell, note, signal }) {
     const how = modeOf(options);
     const parents = options.has("p");
     const making = zk.create(checkPath(path, options.has("s")), data ?? null, {
       ...how,
-      ...(acl === undefined ? {} : { acl: aclFor(acl, path, note) }),
+      ...(acl === undefined ? {} : { acl: aclFor(acl, path) }),
       parents,
       signal,
     });
@@ -84,16 +85,14 @@ function modeOf(options: Run["options"]): CreateOptions {
   return { sequential, mode: "ttl", ttlMs: Number(ttlMs) };
 }
 
-/** ZooKeeper's server refuses an empty list. This shell refuses it before it asks the server. */
-export function aclFor(text: string, path: string, note: Run["note"]): readonly Acl[] {
-  const acl = aclOf(text, note);
-  if (acl.length === 0)
-    throw new Failure(`Acl is not valid : ${path}`, {
-      code: "INVALID_ACL",
-      path,
-      hint: "An ACL is `scheme:id:perms`, several are separated by commas: `world:anyone:r,digest:ann:hash=:cdrwa`.",
-    });
-  return acl;
+export function aclFor(text: string, path: string): readonly Acl[] {
+  const hint = "An ACL is `scheme:id:perms`, several are separated by commas: `world:anyone:r,digest:ann:hash=:cdrwa`.";
+  const refuse = (problem: string) =>
+    new RefusedLine(`${problem}\nAcl is not valid : ${path}`, { code: "INVALID_ACL", path, hint });
+  return text
+    .replace(/,$/, "")
+    .split(",")
+    .map((entry) => aclEntryOf(entry, refuse));
 }
 
 export const remove: Command = {
@@ -103,9 +102,7 @@ export const remove: Command = {
   options: { v: { value: "version", help: "only if its data has this version" } },
   examples: { "delete /app/old": "", "delete -v 3 /app/config": "not if somebody has changed it" },
   argumentsMin: 1,
-  async run({ options, words: [path = "", ...more], zk, note, signal }) {
-    if (more.length > 0)
-      note("'delete path [version]' has been deprecated. Please use 'delete [-v version] path' instead.");
+  async run({ options, words: [path = ""], zk, signal }) {
     await zk.delete(checkPath(path), { version: versionOf(options), signal });
     return { path };
   },
@@ -211,11 +208,12 @@ export const get: Command = {
   options: {
     s: { help: "Print znode stats additionally" },
     w: { help: "Watch for changes on the znode" },
-    b: { help: "Output data in base64 format" },
-    x: { help: "Output data in hexdump format" },
+    b: { help: "Output data in base64 format", group: true },
+    x: { help: "Output data in hexdump format", group: true },
   },
   examples: { "get /app/config": "", "get -s /app/config": "with its versions and times", "get -x /app/blob": "bytes" },
   argumentsMin: 1,
+  argumentsMax: 2,
   explainsOptions: true,
   async run(run) {
     const { options, words, zk, line, signal, output, isJson } = run;
@@ -247,6 +245,7 @@ export const ls: Command = {
     R: { help: "recurse" },
   },
   examples: { "ls /": "", "ls -s /app": "with the Stat of /app", "ls -R /app": "all descendants" },
+  argumentsMax: 2,
   async run(run) {
     const { options, words, zk, line, signal, output } = run;
     if (options.has("?")) {
@@ -313,6 +312,7 @@ export const stat: Command = {
   options: { w: { help: "watch" } },
   examples: { "stat /app": "" },
   argumentsMin: 1,
+  argumentsMax: 2,
   async run(run) {
     const { words, zk, line, signal } = run;
     const path = words[0] as string;
@@ -343,6 +343,8 @@ export const sync: Command = {
 /** Whether a watch is requested, by `-w` or by a second argument, as in older shells. */
 function watches({ options, words, note }: Run, name: string, usage: string): boolean {
   if (words.length < 2) return options.has("w");
+  if (words[1] !== "true" && words[1] !== "watch")
+    throw new RefusedLine(`Only "true" or "watch" may follow the path: put quotes around a path that has spaces`);
   note(`'${name} path [watch]' has been deprecated. Please use '${name} ${usage}' instead.`);
   return true;
 }

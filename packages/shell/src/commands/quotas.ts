@@ -52,23 +52,16 @@ export const setquota: Command = {
         "Missing required option: [-n num soft quota, -b bytes soft quota, -N num hard quota, -B bytes hard quota]",
         { hint: "`setquota -n 1000 /app`, for example." },
       );
-    if (path.startsWith(QUOTA_ROOT)) {
-      note(`cannot set a quota under the path: ${QUOTA_ROOT}`);
-      return { path };
-    }
+    if (path.startsWith(QUOTA_ROOT)) throw new Failure(`cannot set a quota under the path: ${QUOTA_ROOT}`);
     const text = options.get(letter) as string;
     const isCount = letter === "n" || letter === "N";
-    if (!/^[+-]?\d+$/.test(text) || BigInt(text) >= 2n ** (isCount ? 31n : 63n)) {
-      note("NumberFormatException happens when parsing the option value");
-      return { path };
-    }
+    if (!/^[+-]?\d+$/.test(text) || BigInt(text) >= 2n ** (isCount ? 31n : 63n))
+      throw new Failure("NumberFormatException happens when parsing the option value");
     const value = BigInt(text);
-    if (value < (isCount ? 1n : 0n)) {
-      note(
+    if (value < (isCount ? 1n : 0n))
+      throw new Failure(
         isCount ? "the num quota must be greater than zero" : "the bytes quota must be greater than or equal to zero",
       );
-      return { path };
-    }
     checkPath(path);
     if ((await zk.exists(path, { signal })) === undefined)
       throw new Failure(`${path} does not exist.`, { code: "NO_NODE", path });

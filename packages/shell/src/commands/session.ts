@@ -16,6 +16,7 @@ export const connect: Command = {
   examples: { "connect 10.0.0.1:2181,10.0.0.2:2181/app": "below /app", connect: "a new session with the same servers" },
   words: "none",
   isLocal: true,
+  argumentsMax: 1,
   async run({ words: [servers], shell }) {
     await shell.connect(servers ?? shell.servers);
     return { servers: shell.servers };
@@ -95,7 +96,6 @@ export const version: Command = {
   examples: { version: "" },
   words: "none",
   isLocal: true,
-  argumentsMax: 0,
   run({ line, shell }) {
     line(`ZooKeeper CLI version: ${ZOOKEEPER}, rookery ${shell.version}`);
     return { rookery: shell.version, likeZooKeeper: ZOOKEEPER };
@@ -110,6 +110,7 @@ export const help: Command = {
   examples: { "help find": "" },
   words: "commands",
   isLocal: true,
+  argumentsMax: 1,
   run(run) {
     const [name] = run.words;
     return name === undefined ? listCommands(run) : explain(run, name);

@@ -1,6 +1,6 @@
 /** zkCli's commands for watches: addWatch, removewatches, printwatches. */
 import type { Command } from "../command.ts";
-import { Failure } from "../failure.ts";
+import { Failure, RefusedLine } from "../failure.ts";
 import type { WatchKind } from "../watch-registry.ts";
 import { checkPath } from "./paths.ts";
 
@@ -18,7 +18,6 @@ export const addWatch: Command = {
   },
   examples: { "addWatch /app": "recursively", "addWatch -m PERSISTENT /app": "" },
   argumentsMin: 1,
-  argumentsMax: 1,
   async run({ options, words: [path = ""], watches, signal }) {
     const mode = (options.get("m") ?? "PERSISTENT_RECURSIVE").toUpperCase();
     if (mode !== "PERSISTENT" && mode !== "PERSISTENT_RECURSIVE") throw new Failure(`addWatch ${addWatch.usage}`);
@@ -32,11 +31,11 @@ export const removewatches: Command = {
   usage: "path [-c|-d|-a] [-l]",
   summary: "remove watches from a znode",
   options: {
-    c: { help: "child watcher type" },
-    d: { help: "data watcher type" },
-    p: { help: "persistent watcher type" },
-    r: { help: "persistent recursive watcher type" },
-    a: { help: "any watcher type" },
+    c: { help: "child watcher type", group: true },
+    d: { help: "data watcher type", group: true },
+    p: { help: "persistent watcher type", group: true },
+    r: { help: "persistent recursive watcher type", group: true },
+    a: { help: "any watcher type", group: true },
     l: { help: "remove locally when there is no server connection" },
   },
   examples: { "removewatches /app": "of every kind", "removewatches /app -c": "of `ls -w` only" },
@@ -64,9 +63,11 @@ export const printwatches: Command = {
   examples: { "printwatches off": "" },
   words: ["on", "off"],
   isLocal: true,
+  argumentsMax: 1,
   run({ words: [word], shell, line }) {
     if (word === undefined) line(`printwatches is ${shell.printWatches ? "on" : "off"}`);
-    else shell.printWatches = word === "on";
+    else if (word === "on" || word === "off") shell.printWatches = word === "on";
+    else throw new RefusedLine("printwatches on|off");
     return { printwatches: shell.printWatches };
   },
 };

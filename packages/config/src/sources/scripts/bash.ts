@@ -4,29 +4,13 @@
  */
 import type { SpawnSyncOptions } from "node:child_process";
 import { existsSync, lstatSync, readFileSync, type Stats, statSync } from "node:fs";
-import { errorsIn } from "./bash-errors.ts";
+import type { Finding } from "../../input.ts";
+import { errorIn } from "./bash-errors.ts";
 import type { Script, ScriptContext, Variables } from "./context.ts";
+import { refusal } from "./refusal.ts";
 
-export interface Finished {
-  readonly type: "finished";
-  /** The wanted variables after each script. */
-  readonly stages: readonly Variables[];
-  /** The places of commands that failed. */
-  readonly failedAt: readonly string[];
-  /** Root has run the scripts as another user. */
-  readonly ranAsOwner: boolean;
-}
-
-/** Bash has no result for any script of the shell. `unfinished.ts` decides what follows from that. */
-export interface Unfinished {
-  readonly type: "unfinished";
-  /** The rest of a sentence that begins with "The script". */
-  readonly why: string;
-  /** Another attempt may get further. */
-  readonly isTransient: boolean;
-}
-
-type Run = Finished | Unfinished;
+/** The wanted variables after each script, or why the start is refused. */
+export type Run = { readonly stages: readonly Variables[]; readonly findings: readonly Finding[] };
 type User = { readonly uid: number; readonly gid: number };
 
 /**
@@ -50,34 +34,27 @@ const OUTPUT_BYTES_MAX = 16 << 20;
 
 /** @param names - The variables whose values are wanted. */
 export function runInBash(scripts: readonly Script[], names: readonly string[], context: ScriptContext): Run {
+  const refuse = (why: string, isTransient = false): Run => ({
+    stages: [],
+    findings: [refusal(scripts.map(({ path }) => path).join(), why, isTransient)],
+  });
   const files = filesOf(scripts);
   const [owner, otherOwner] = context.runsAsOwner ? ownersBesideRoot(files) : [];
   // A shell has one user, and neither of two may get the rights of the other.
   if (otherOwner !== undefined)
-    return unfinished(`would share a shell with scripts of the users ${owner} and ${otherOwner}`);
+    return refuse(`would share a shell with scripts of the users ${owner} and ${otherOwner}`);
   const user = owner === undefined ? undefined : userOf(owner, files, context.timeoutMs);
 
   const { output, errorCode } = execute(programOf(scripts, names), user, context);
-  if (errorCode !== undefined) return unfinishedBy(errorCode, context.timeoutMs);
+  if (errorCode === "ETIMEDOUT") return refuse(`did not finish within ${context.timeoutMs / 1000} s`, true);
+  if (errorCode === "ENOENT") return refuse("needs bash, which is not installed");
+  if (errorCode !== undefined)
+    return refuse(`cannot be run in bash (${errorCode})`, errorCode === "EAGAIN" || errorCode === "ENOMEM");
 
   const stages = stagesIn(output, scripts, names);
-  if (stages === undefined) return unfinished("ended the shell, as exit, exec and set -e do");
-
-  const { whyUnfinished, failedAt } = errorsIn(output.replace(ANY_RECORD, "\n"), scripts);
-  if (whyUnfinished !== undefined) return unfinished(whyUnfinished);
-  return { type: "finished", stages, failedAt, ranAsOwner: user !== undefined };
-}
-
-function unfinished(why: string, { isTransient = false } = {}): Unfinished {
-  return { type: "unfinished", why, isTransient };
-}
-
-function unfinishedBy(errorCode: string, timeoutMs: number): Unfinished {
-  if (errorCode === "ETIMEDOUT")
-    return unfinished(`did not finish within ${timeoutMs / 1000} s`, { isTransient: true });
-  if (errorCode === "ENOENT") return unfinished("needs bash, which is not installed");
-  const lacksResources = errorCode === "EAGAIN" || errorCode === "ENOMEM";
-  return unfinished(`cannot be run in bash (${errorCode})`, { isTransient: lacksResources });
+  const error = errorIn(output.replace(ANY_RECORD, "\n"));
+  if (stages !== undefined && error === undefined) return { stages, findings: [] };
+  return refuse(error ?? "ended the shell, as exit, exec and set -e do");
 }
 
 /** A link counts like its target, because its owner has chosen what runs. */
@@ -113,7 +90,9 @@ function sourcing({ path, text }: Script): string {
   const source = isUsable ? quote(path) : pipe;
   // ZooKeeper's zkEnv.sh turns ZOOCFG from a name into a path before it runs java.env.
   const config = path.endsWith("/java.env") ? `ZOOCFG=$ZOOCFGDIR/\${ZOOCFG##*/}` : "";
-  return `${config} zoo_file=${quote(path)}; . ${source}`;
+  // A script may have redirected its errors, so one that fails is parsed once more.
+  const check = `case $? in 0) ;; *) "$BASH" -O extglob -n ${source} 2>&97 ;; esac`;
+  return `${config} zoo_file=${quote(path)}; . ${source}\n${check}`;
 }
 
 function quote(word: string): string {

@@ -14,8 +14,6 @@ export interface Evaluation {
   readonly names: readonly string[];
   /** The flags that those variables have in this process. */
   readonly inherited: readonly Flag[];
-  /** The values from the sources that override JVM flags, by key. */
-  readonly settings: ReadonlyMap<string, string>;
   /** The setting `ignoreEnvScripts`. */
   readonly isIgnored: boolean;
   readonly flagsIn: (variable: string, value: string, place: string) => readonly Flag[];
@@ -30,15 +28,15 @@ export interface ScriptContext extends Evaluation {
   readonly read: ConfigurationInput["read"];
   /** The environment variables with which a shell begins. */
   readonly given: Variables;
-  /** Our zkEnv.sh has run ZooKeeper's scripts, so their flags are among the inherited ones. */
-  readonly isSourced: boolean;
+  /** One of the scripts has called this command, which must not run it again. */
+  readonly isCalledByScript: boolean;
   /** Root runs another user's scripts as that user. */
   readonly runsAsOwner: boolean;
 }
 
 export function contextOf(file: NamedFile, input: ConfigurationInput, evaluation: Evaluation): ScriptContext {
   const directory = resolve(dirname(file.path));
-  const sourcedDirectory = input.variables.ZOOENVDIR;
+  const callerDirectory = input.variables.ZOOENVDIR;
   const isRoot = process.geteuid?.() === 0;
   return {
     ...evaluation,
@@ -46,7 +44,7 @@ export function contextOf(file: NamedFile, input: ConfigurationInput, evaluation
     directory,
     read: input.read,
     given: shellVariables(directory, basename(file.path), input.variables),
-    isSourced: sourcedDirectory ? resolve(sourcedDirectory) === directory : false,
+    isCalledByScript: callerDirectory ? resolve(callerDirectory) === directory : false,
     // A server keeps its rights, because the owner may see fewer files, and a script would then silently lose flags.
     // A change of user would not guard a server anyway, since a script can name a module for it to load.
     runsAsOwner: isRoot && !input.isServer,
@@ -61,5 +59,5 @@ function shellVariables(directory: string, configName: string, variables: Variab
   const defaults = { ZOOCFGDIR: directory, ZOOCFG: configName, HOSTNAME: hostname() };
   const installation = { ZOOBINDIR: bin, ZOOBIN: bin, ZOOKEEPER_PREFIX: `${bin}/..` };
   // JAVA_OPTS count only if Debian's script sets them.
-  return { ...defaults, ...variables, ...installation, JAVA_OPTS: undefined };
+  return { ...defaults, ...variables, ...installation, ZOOENVDIR: directory, JAVA_OPTS: undefined };
 }

@@ -1,14 +1,12 @@
 /** Finds the flags that admitted scripts set, when they run one after the other in the same shell. */
 import { join, resolve } from "node:path";
-import { type Finding, warning } from "../../input.ts";
+import type { Finding } from "../../input.ts";
+import { weakens } from "../../system-properties.ts";
 import { propertyOf } from "../../text/jvm-flags.ts";
 import { type Admission, admit, NO_SCRIPT } from "./admission.ts";
-import { type Finished, runInBash } from "./bash.ts";
-import { hasInclude } from "./commands.ts";
+import { runInBash } from "./bash.ts";
 import type { Flag, Script, ScriptContext, Variables } from "./context.ts";
 import { realPathOf } from "./ownership.ts";
-import { weakens } from "./protection.ts";
-import { type Inexact, readUnfinished, withoutWeakening } from "./unfinished.ts";
 
 export interface Shell {
   /** The variables in which its scripts leave flags. */
@@ -20,14 +18,6 @@ export interface Shell {
 export interface ShellResult {
   readonly flags: readonly Flag[];
   readonly findings: readonly Finding[];
-  /** See {@link Admission.seen}. */
-  readonly seen: readonly Script[];
-  readonly inexact?: Inexact | undefined;
-}
-
-interface Outcome extends Pick<ShellResult, "findings" | "inexact"> {
-  /** The variables after each script. */
-  readonly stages: readonly Variables[];
 }
 
 /** Among the scripts of a shell, a redirected java.env comes directly after zookeeper-env.sh. */
@@ -35,59 +25,35 @@ const REDIRECTED_AT = 1;
 
 export function runShell(admitted: readonly Script[], shell: Shell, context: ScriptContext): ShellResult {
   const [first] = admitted;
-  if (first === undefined) return { flags: shell.inherited, findings: [], seen: [] };
+  if (first === undefined) return { flags: shell.inherited, findings: [] };
 
   let scripts = admitted;
-  let outcome = outcomeOf(scripts, shell, context);
+  const names = [...shell.names, "ZOOCFGDIR", "PWD"];
+  let outcome = runInBash(scripts, names, context);
   // Only a run shows whether there is a further script. The shell then starts over, and the first run is forgotten.
-  const redirected = admitRedirected(first, outcome.stages[0], shell, context);
+  const redirected = admitRedirected(first, outcome.stages[0], context);
   if (redirected.script !== undefined) {
     scripts = admitted.toSpliced(REDIRECTED_AT, 0, redirected.script);
-    outcome = outcomeOf(scripts, shell, context);
+    outcome = runInBash(scripts, names, context);
   }
 
-  const { stages, inexact } = outcome;
-  const flagsByStage = stages.map((stage, at) => flagsOf(stage, scripts[at] as Script, shell, context));
+  const findings = [...redirected.findings, ...outcome.findings];
+  if (outcome.stages.length === 0) return { flags: shell.inherited, findings };
+  const flagsByStage = outcome.stages.map((stage, at) => flagsOf(stage, scripts[at] as Script, shell, context));
   const redirectedFlags = redirected.script === undefined ? [] : flagsByStage[REDIRECTED_AT];
-  const flags = commandLineOf(shell.inherited, flagsByStage, redirectedFlags);
-  return {
-    flags: inexact === undefined ? flags : withoutWeakening(flags, shell.inherited),
-    findings: [...redirected.findings, ...outcome.findings],
-    seen: redirected.seen,
-    inexact,
-  };
-}
-
-/** What bash reports, or else what the scripts' text shows. */
-function outcomeOf(scripts: readonly Script[], shell: Shell, context: ScriptContext): Outcome {
-  const run = runInBash(scripts, [...shell.names, "ZOOCFGDIR", "PWD"], context);
-  if (run.type === "unfinished") return readUnfinished(run, scripts, context.given, shell.names);
-  return { stages: run.stages, findings: warningsOf(run, scripts) };
-}
-
-function warningsOf(run: Finished, scripts: readonly Script[]): Finding[] {
-  const warnings: Finding[] = [];
-  // The owner may not see a file that root would have included.
-  const mayMissInclude = run.ranAsOwner && scripts.some(({ text }) => hasInclude(text));
-  if (mayMissInclude) {
-    const paths = scripts.map(({ path }) => path).join();
-    warnings.push(warning("JVM_SCRIPT_RUN_AS_OWNER", `root runs a script with includes as its owner: ${paths}`));
-  }
-  if (run.failedAt.length > 0)
-    warnings.push(warning("JVM_SCRIPT_COMMAND_FAILED", `a command of a script failed: ${run.failedAt.join(", ")}`));
-  return warnings;
+  return { flags: commandLineOf(shell.inherited, flagsByStage, redirectedFlags), findings };
 }
 
 /**
  * If zookeeper-env.sh sets ZOOCFGDIR to another directory, ZooKeeper runs the java.env there.
  * @param after - The variables after the first script, if they are known.
  */
-function admitRedirected(first: Script, after: Variables | undefined, shell: Shell, context: ScriptContext): Admission {
+function admitRedirected(first: Script, after: Variables | undefined, context: ScriptContext): Admission {
   if (!first.path.endsWith("zookeeper-env.sh")) return NO_SCRIPT;
   const directory = resolve(after?.PWD ?? "", after?.ZOOCFGDIR ?? context.directory);
   const original = [context.directory, context.given.ZOOCFGDIR ?? context.directory];
   const isUnchanged = original.map(realPathOf).includes(realPathOf(directory));
-  return isUnchanged ? NO_SCRIPT : admit(join(directory, "java.env"), shell.names, context);
+  return isUnchanged ? NO_SCRIPT : admit(join(directory, "java.env"), context);
 }
 
 function flagsOf(stage: Variables, script: Script, shell: Shell, { flagsIn }: ScriptContext): Flag[] {
@@ -119,7 +85,7 @@ function commandLineOf(
 
 function checkDropped(flag: Flag, final: readonly Flag[]): Flag {
   const [name] = propertyOf(flag.word) ?? [];
-  if (!weakens(flag) || final.some(({ word }) => propertyOf(word)?.[0] === name)) return flag;
+  if (!weakens(flag.word) || final.some(({ word }) => propertyOf(word)?.[0] === name)) return flag;
   const fault = `A start script overwrites -D${name}, so ZooKeeper ignores it: set it in zoo.cfg if you want it, and remove the flag`;
   return { ...flag, fault };
 }

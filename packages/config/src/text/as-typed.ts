@@ -2,7 +2,6 @@
  * Detects shell syntax in values. Quotes, ~, variables, comments and backslashes have a meaning in a shell or an
  * editor, but not in a configuration file or with `docker run --env-file`.
  */
-import { sep } from "node:path";
 
 /** Matches leading and trailing whitespace, including invisible characters from copy and paste. */
 const INVISIBLE = /^[\s\u200b-\u200f\u2060\ufeff]+|[\s\u200b-\u200f\u2060\ufeff]+$/g;
@@ -33,29 +32,4 @@ export function likelyMistakeIn(value: string): string | undefined {
 
 export function isCommented(value: string): boolean {
   return /\s(#|\/\/)/.test(value);
-}
-
-/**
- * The path that a shell would have made of a value. Undefined if a variable is not known, or if something is still odd.
- */
-export function shellExpansionOf(
-  value: string,
-  variables: Readonly<Record<string, string | undefined>>,
-): string | undefined {
-  const home = variables.HOME ?? variables.USERPROFILE;
-  let known = true;
-  const filled = value
-    .replace(/^~(?=$|[/\\])/, () => home ?? "~")
-    .replace(/\$(?:\{(\w+)\}|(\w+))|%(\w+)%/g, (match, ...names: (string | undefined)[]) => {
-      const found = variables[names.slice(0, 3).find((name) => name !== undefined) ?? ""];
-      if (found === undefined || found === "") known = false;
-      return found ?? match;
-    })
-    .replace(/["“”„‘’]|[;,]$/g, "");
-  return known && likelyMistakeIn(filled) === undefined ? filled : undefined;
-}
-
-/** Whether a path has a drive letter or a backslash, on a system where neither has a meaning in paths. */
-export function isForeignPath(path: string): boolean {
-  return sep === "/" && (/^[a-z]:/i.test(path) || path.includes("\\"));
 }
