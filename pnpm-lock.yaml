@@ -223,6 +223,9 @@ importers:
       '@rookery/admin':
         specifier: workspace:^
         version: link:../../packages/admin
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -448,9 +451,15 @@ importers:
       '@rookery/client':
         specifier: workspace:*
         version: link:../client
+      '@rookery/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@rookery/server':
         specifier: workspace:*
         version: link:../server
+      '@rookery/storage':
+        specifier: workspace:*
+        version: link:../storage
       hono:
         specifier: ^4.13.28
         version: 4.13.28
@@ -458,9 +467,6 @@ importers:
       '@rookery/credentials':
         specifier: workspace:^
         version: link:../credentials
-      '@rookery/storage':
-        specifier: workspace:^
-        version: link:../storage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -728,6 +734,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

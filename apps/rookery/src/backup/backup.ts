@@ -1,13 +1,15 @@
 /** `rookery backup`: writes a backup to a file, to a backup directory, or to standard output. */
+
 import { createWriteStream, fstatSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { BackupDirectory, backUp, type Run, type Verified } from "@rookery/backup";
 import { Check, checked, compressed, zxidText } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import { isServed } from "../control/control.ts";
 import { writeNewFile } from "../stored-data/new-file.ts";
-import { Progress, sizeText } from "../stored-data/progress.ts";
+import { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { openSource, type Source, type SourceServer } from "../stored-data/source.ts";
 import { recordAttempt, recordBackup } from "./last-backup.ts";
