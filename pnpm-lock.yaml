@@ -202,6 +202,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -427,6 +430,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -507,6 +513,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -935,6 +944,9 @@ importers:
         specifier: workspace:*
         version: link:../zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -960,6 +972,9 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -1012,6 +1027,9 @@ importers:
 
   tools/behaviour:
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -1076,6 +1094,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
@@ -1179,6 +1200,9 @@ importers:
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1238,6 +1262,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
