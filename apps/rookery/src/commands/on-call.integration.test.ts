@@ -1,17 +1,27 @@
 /** An operator's tasks on a server that has only a TLS port, and demands a password. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { type Client, CREATOR_ALL_ACL, connect } from "@rookery/client";
 import { connectOptionsOf } from "@rookery/shell/internal";
+import { run } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
 import { freePorts, useRookery } from "../../test/processes.ts";
 
 const rookery = useRookery();
+const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 const EVENTUALLY = { timeout: 60_000 };
 const MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule required";
 
 const at = (name: string) => join(rookery.directory, name);
 const setUsers = (options: string) => writeFileSync(at("server.jaas"), `Server { ${MODULE} ${options}; };`);
+
+/** Unlike `rookery.run`, this lets the test's own client go on pinging. */
+async function command(...words: readonly string[]): Promise<string> {
+  const options = { cwd: rookery.directory, env: { TMPDIR: at("temporary") }, timeoutMs: 120_000 };
+  const { status, stdout, stderr } = await run([process.execPath, MAIN, ...words], options);
+  return `exit ${status}: ${stdout}${stderr}`;
+}
 
 async function secured() {
   const port = await freePorts();
@@ -32,7 +42,8 @@ async function secured() {
   const address = `localhost:${port}`;
   return {
     address,
-    open: (password?: string) => connect(address, { ...options, ...(password && { sasl: { user: "app", password } }) }),
+    open: (password?: string) =>
+      connect(address, { ...options, sessionTimeoutMs: 40_000, ...(password && { sasl: { user: "app", password } }) }),
     logged: (code: string) => server.problems().split(`"code":"${code}"`).length - 1,
   };
 }
@@ -63,48 +74,40 @@ it("a password is rotated without a restart, and refused clients are logged", { 
   await expect.poll(() => [logged("SASL_FAILED"), logged("CLIENT_UNAUTHENTICATED")], EVENTUALLY).toEqual([1, 1]);
 });
 
-it("a subtree is found in the backups, and restored as of a zxid", { timeout: 240_000 }, async () => {
+it("a subtree is found in the backups, and restored as of a zxid", { timeout: 600_000 }, async () => {
   const { address, open, logged } = await secured();
   await using zk = await open("first");
   const acl = CREATOR_ALL_ACL;
-  const backUp = (...flags: string[]) => expect(rookery.run("backup", "backups/", "-d", "data", ...flags).code).toBe(0);
+  const backUp = async (...flags: string[]) =>
+    expect(await command("backup", "backups/", "--data-dir=data", ...flags)).toMatch(/^exit 0/);
+  const restore = (...flags: string[]) =>
+    command("restore-subtree", "backups/", `--server=${address}`, "--client-configuration=ops.properties", ...flags);
   mkdirSync(at("temporary"));
-  const restore = (...flags: string[]) => {
-    const client = [`--server=${address}`, "--client-configuration=ops.properties"];
-    const { code, out, problem } = rookery.run(
-      { TMPDIR: at("temporary") },
-      "restore-subtree",
-      "backups/",
-      ...client,
-      ...flags,
-    );
-    return `exit ${code}: ${out}${problem}`;
-  };
   for (const path of ["/app", "/app/db", "/app/db/queue", "/app/db-other"]) await zk.create(path, "old", { acl });
-  backUp();
+  await backUp();
   await zk.create("/app/db/queue/item-", Buffer.from([0, 255]), { acl, sequential: true });
   await zk.delete((await zk.create("/app/db/queue/item-", "done", { acl, sequential: true })).path);
   await zk.create("/app/db/null", null, { acl, mode: "ttl", ttlMs: 3_600_000 });
   await zk.create("/app/db/lock", "", { mode: "ephemeral" });
-  backUp("--incremental");
+  await backUp("--incremental");
   const { mzxid } = await zk.set("/app/db", "wanted");
   const before = await contentsOf(zk, "/app/db");
   await zk.deleteRecursive("/app");
-  backUp("--incremental");
+  await backUp("--incremental");
   await expect.poll(() => logged("BACKUP_SERVED"), EVENTUALLY).toBe(3);
 
   const increments = readdirSync(at("backups")).filter((name) => name.includes("increment"));
-  const { out } = rookery.run("log", "backups", "--path=/app/db/null");
-  expect(out).toMatch(/^.*create \/app\/db\/null.*\n.*delete \/app\/db\/null.*\n$/);
-  expect(rookery.run("log", ...increments.map((name) => `backups/${name}`), "--path=/app/db/null").out).toBe(out);
+  const found = await command("log", "backups", "--path=/app/db/null");
+  expect(found).toMatch(/^exit 0: .*create \/app\/db\/null.*\n.*delete \/app\/db\/null.*\n$/);
+  expect(await command("log", ...increments.map((name) => `backups/${name}`), "--path=/app/db/null")).toBe(found);
 
   const wanted = ["--path=/app/db", `--to-zxid=0x${mzxid.toString(16)}`];
-  expect(restore(...wanted)).toMatch(/^exit 1: \/app does not exist\. Restore it instead/);
+  expect(await restore(...wanted)).toMatch(/^exit 1: \/app does not exist\. Restore it instead/);
   await zk.create("/app", "new", { acl });
-  expect(restore("--path=/app/db")).toMatch(/^exit 1: .*\/app\/db did not exist as of zxid/s);
-  expect(restore(...wanted, "--dry-run")).toMatch(/^exit 0: .*Nothing was done. It would be: 4 created/s);
+  expect(await restore("--path=/app/db")).toMatch(/^exit 1: .*\/app\/db did not exist as of zxid/s);
+  expect(await restore(...wanted, "--dry-run")).toMatch(/^exit 0: .*Nothing was done. It would be: 4 created/s);
   expect(await zk.exists("/app/db")).toBeUndefined();
-  expect(restore(...wanted)).toMatch(/^exit 0: Restored \/app\/db as of .* 4 created.*1 ephemeral left out/);
+  expect(await restore(...wanted)).toMatch(/^exit 0: Restored \/app\/db as of .* 4 created.*1 ephemeral left out/);
   expect(await contentsOf(zk, "/app/db")).toEqual({ ...before, "/app/db/lock": undefined });
   expect((await zk.create("/app/db/queue/item-", "", { sequential: true })).path).toBe("/app/db/queue/item-0000000002");
   expect([(await zk.getChildren("/app")).children, readdirSync(at("temporary"))]).toEqual([["db"], []]);

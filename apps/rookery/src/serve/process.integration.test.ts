@@ -325,7 +325,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     "serve reports a limit of open files that is too low for any client",
     async () => {
       for (const limit of [24, 50]) {
-        const child = startIn(`ulimit -n ${limit}`);
+        const child = startIn(`ulimit -n ${limit}`, "--log-level=warn");
         const said = text(child.stderr);
         expect(await once(child, "close")).toEqual([1, null]);
         expect(await said).toMatch(/^rookery: This process may open too few files\. Raise the limit: .*\n$/);
