@@ -67,7 +67,7 @@ async function* entriesOfHistory(
   }
 }
 
-/** How far the tail of a full backup counts. As in a restore, it applies only where no incremental backup has entries. */
+/** How far the tail of a full backup counts. As in a restore, incremental backups take precedence. */
 function usableEndOf(full: Backup, history: History): LogPosition {
   const next = history.increments.find(({ from, to }) => from.index <= full.to.index && to.index > full.from.index);
   if (next !== undefined) return mayHold(full, next.from) ? next.from : full.from;

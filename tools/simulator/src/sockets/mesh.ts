@@ -44,8 +44,8 @@ interface Owner extends Pick<MemberPorts, "engine" | "runtime" | "logger"> {
   /** Whether the server speaks the peer protocol as release 1.8 does. */
   readonly isPreviousRelease?: boolean;
   /**
-   * Whether the server sends the reports for the failure tolerance. Only a drain depends on them, and seeds without them
-   * keep the order of events in which they found their bugs.
+   * Whether the server sends the reports for the failure tolerance. Only a drain depends on them, and seeds without
+   * them keep the order of events in which they found their bugs.
    */
   readonly reports?: boolean;
   /** The padding of handshakes and pings. Default: none. */
