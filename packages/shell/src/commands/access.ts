@@ -5,7 +5,7 @@ import { intOf } from "../arguments.ts";
 import type { Command } from "../command.ts";
 import { failureOf } from "../failure.ts";
 import { statJson, statLines } from "../stat-text.ts";
-import { walkStats } from "../walk.ts";
+import { again, unlessGone, walkStats } from "../walk.ts";
 import { aclFor } from "./nodes.ts";
 import { checkPath } from "./paths.ts";
 
@@ -41,8 +41,8 @@ export const setAcl: Command = {
     "setAcl -R /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa,world:anyone:r": "recursively",
   },
   argumentsMin: 2,
-  async run({ options, words: [path = "", text = ""], zk, line, note, failed, progress, signal }) {
-    const acl = aclFor(text, path, note);
+  async run({ options, words: [path = "", text = ""], zk, line, failed, progress, signal }) {
+    const acl = aclFor(text, path);
     const version = options.has("v") ? intOf(options.get("v") as string, "-v") : -1;
     checkPath(path);
     if (!options.has("R")) {
@@ -55,13 +55,15 @@ export const setAcl: Command = {
     let count = 0;
     for await (const { path: at, value } of walkStats(zk, path, signal)) {
       try {
-        const { numChildren } = await zk.setAcl(at, acl, { version, signal });
+        const stat = await unlessGone(false, () => again(signal, () => zk.setAcl(at, acl, { version, signal })));
+        // A znode that has gone needs no new ACL.
+        if (stat === undefined) continue;
         count++;
-        if (value.isRefused === true && numChildren > 0)
+        if (value.isRefused === true && stat.numChildren > 0)
           failed(`Insufficient permission to list the children of ${at}`);
       } catch (error) {
         // The other znodes are changed all the same, as in zkCli.
-        if (!isCoordinationError(error, "NO_AUTH", "BAD_VERSION", "NO_NODE", "INVALID_ACL")) throw error;
+        if (!isCoordinationError(error, "NO_AUTH", "BAD_VERSION", "INVALID_ACL")) throw error;
         failed(failureOf(error).message);
       }
       if (count % 100 === 0) progress(`changed ${count}`);
@@ -78,6 +80,7 @@ export const addauth: Command = {
   examples: { "addauth digest ann:secret": "kept out of the history file" },
   words: ["digest"],
   argumentsMin: 1,
+  argumentsMax: 2,
   async run({ words: [scheme = "", auth = ""], zk, shell }) {
     await zk.addAuth(scheme, auth);
     shell.rememberAuth(scheme, auth);
