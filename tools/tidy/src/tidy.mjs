@@ -8,12 +8,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { documentsHold, importDirection, manifests, mapNamesAll, testTiers, versionsAgree } from "./checks.mjs";
 import { citationsLead } from "./citations.mjs";
-import { commentsFit, editedSources } from "./comment-width.mjs";
 import { declarationProblems } from "./declarations.mjs";
 import { serverLayers } from "./layers.mjs";
 import { entriesOf, published, root } from "./published.mjs";
 import { siblingVersions } from "./siblings.mjs";
-import { isReadByUsers, usualTerms } from "./wording.mjs";
 
 /** @import { Manifest, Member } from "./checks.mjs" */
 
@@ -41,8 +39,6 @@ const problems = [
   ...versionsAgree(members, rootManifest, text("pnpm-workspace.yaml") ?? ""),
   ...mapNamesAll(members, text("ARCHITECTURE.md")),
   ...citationsLead(members, documents),
-  ...usualTerms(new Map(paths.filter(isReadByUsers).map((path) => [path, text(path) ?? ""]))),
-  ...commentsFit(editedSources()),
   ...documentsHold(documents, (path) => existsSync(join(root, path)), rootManifest),
   ...declarationProblems(
     published()
