@@ -1,84 +1,99 @@
-/** The linters for Python and shell: which files each one checks, and how it is installed. `lint.mjs` runs them. */
-import { execFileSync, spawnSync } from "node:child_process";
-import { lstatSync, mkdirSync, readFileSync, rmSync } from "node:fs";
-import { delimiter, join } from "node:path";
+/** The linters and type checkers besides Biome and `pnpm types`, and which files each one checks. */
+import { execFileSync } from "node:child_process";
+import { lstatSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { TOOLS } from "./lint-tools.mjs";
 
 /**
  * @typedef {object} Linter
  * @property {string} name
- * @property {string} version
- * @property {RegExp} extension
- * @property {RegExp} shebang
- * @property {readonly string[]} args What precedes the files on its command line.
- * @property {string} install A shell command that puts `$version` of the program into `./bin`, without root.
- * @property {string} [fallback] A shell command that puts whichever version it can get into `./usr/bin`.
+ * @property {RegExp} path
+ * @property {RegExp} [shebang] It also checks the files that begin so.
+ * @property {boolean} [hasExemptions] It leaves out the files in {@link EXEMPT}.
+ * @property {readonly import("./lint-tools.mjs").Tool[]} [tools]
+ * @property {string} command For bash, in the repository's root. `$@` is the files, and `$tidy` is tools/tidy.
  */
+
+/** The files that are older than the linters with `hasExemptions`, one path on each line. */
+export const EXEMPT = "tools/tidy/lint-exempt.txt";
+
+const PYTHON = { path: /\.pyi?$/, shebang: /^#!.*\bpython/ };
+
+/** Runs the command for each `$file`, also after a failure. @param {string} command */
+const each = (command) => `status=0; for file; do { ${command}; } || status=1; done; exit $status`;
 
 /** @type {readonly Linter[]} */
 export const LINTERS = [
+  { name: "ruff", ...PYTHON, tools: [TOOLS.ruff], command: 'ruff check --no-cache --quiet -- "$@"' },
   {
-    name: "ruff",
-    version: "0.17.8",
-    extension: /\.pyi?$/,
-    shebang: /^#!.*\bpython/,
-    args: ["check", "--no-cache", "--quiet"],
-    install:
-      'PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --only-binary :all: --target . "ruff==$version"',
+    name: "mypy",
+    ...PYTHON,
+    hasExemptions: true,
+    tools: [TOOLS.mypy],
+    // Scripts in different directories may have one name, which a single run refuses.
+    command: each('mypy --config-file "$tidy/mypy.ini" --cache-dir "$tidy/.cache/mypy" -- "$file"'),
   },
   {
     name: "shellcheck",
-    version: "0.11.0",
-    extension: /\.(ba)?sh$/,
+    path: /\.(ba)?sh$/,
     shebang: /^#!.*[/ ](ba|da|k)?sh\b/,
-    args: [],
-    install:
-      'micromamba create --quiet --yes --prefix "$PWD/env" --channel conda-forge "shellcheck=$version" && ln -s env/bin bin',
-    fallback: "apt-get download shellcheck && dpkg-deb --extract shellcheck_*.deb .",
+    tools: [TOOLS.shellcheck],
+    command: 'shellcheck -- "$@"',
+  },
+  {
+    name: "tsc",
+    // `pnpm types` checks all JavaScript of these three tools.
+    path: /^(?!tools\/(release|testkit|tidy)\/src\/).*\.[cm]?js$/,
+    hasExemptions: true,
+    command: 'node "$tidy/src/lint-javascript.mjs" "$@"',
+  },
+  { name: "javac", path: /\.java$/, hasExemptions: true, command: each('"$tidy/src/lint-java.sh" "$file"') },
+  {
+    name: "gofmt",
+    path: /\.go$/,
+    hasExemptions: true,
+    tools: [TOOLS.go],
+    command: 'changes=$(gofmt -d "$@"); status=$?; echo "$changes"; [ "$status$changes" = 0 ]',
+  },
+  {
+    name: "vet",
+    path: /\.go$/,
+    hasExemptions: true,
+    tools: [TOOLS.go],
+    command: each('go -C "$(dirname "$file")" vet .'),
+  },
+  {
+    name: "gcc",
+    // ZooKeeper's transaction logs have a zxid as their extension, which may be `c`.
+    path: /(?<!\/log)\.[ch]$/,
+    hasExemptions: true,
+    command: `source "$tidy/../interop/lib.sh"; need gcc gcc; ! grep -q '<zookeeper/' "$@" || need_c_client; ${each(
+      'gcc -std=c23 -D_GNU_SOURCE -Wall -Wextra -Werror -O2 -x c -c -o /dev/null "$file"',
+    )}`,
+  },
+  {
+    name: "actionlint",
+    path: /^\.github\/workflows\/[^/]+\.ya?ml$/,
+    tools: [TOOLS.shellcheck, TOOLS.actionlint],
+    command: 'actionlint -pyflakes= "$@"',
+  },
+  {
+    name: "helm",
+    path: /(^|\/)Chart\.yaml$/,
+    tools: [TOOLS.helm],
+    command: each('helm lint --strict --quiet --set image.repository=rookery "$(dirname "$file")"'),
   },
 ];
 
-const TIMEOUT_MS = 300_000;
-
 /**
- * The files in a linter's language that git tracks or would track.
+ * The files that a linter checks, of those that git tracks or would track.
  * @param {Linter} linter @param {string} root @returns {readonly string[]} paths relative to `root`
  */
-export function filesFor({ extension, shebang }, root) {
+export function filesFor({ path: pattern, shebang, hasExemptions }, root) {
   const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+  const exempt = new Set(hasExemptions ? readFileSync(join(root, EXEMPT), "utf8").split("\n") : []);
   return execFileSync("git", list, { cwd: root, encoding: "utf8", maxBuffer: 64 << 20 })
     .split("\0")
-    .filter((path) => lstatSync(join(root, path), { throwIfNoEntry: false })?.isFile())
-    .filter((path) => extension.test(path) || shebang.test(readFileSync(join(root, path)).toString("latin1", 0, 256)));
-}
-
-/**
- * Finds the pinned version, and installs it below `cache` if necessary. If that fails, another version is used with a
- * warning.
- * @param {Linter} linter @param {string} cache @returns {NodeJS.ProcessEnv} an environment whose PATH has the program
- * @throws if no version can be installed
- */
-export function environmentFor({ name, version, install, fallback }, cache) {
-  const directory = join(cache, `${name}-${version}`);
-  const PATH = [join(directory, "bin"), process.env.PATH, join(directory, "usr/bin")].join(delimiter);
-  const env = { ...process.env, PATH };
-  const found = () => /\d+\.\d+\.\d+/.exec(spawnSync(name, ["--version"], { env, encoding: "utf8" }).stdout ?? "")?.[0];
-  /** @param {string} command */
-  const run = (command) =>
-    spawnSync("sh", ["-c", `version=${version}; ${command}`], {
-      cwd: directory,
-      stdio: ["ignore", 2, 2],
-      timeout: TIMEOUT_MS,
-    });
-
-  if (found() === version) return env;
-  // An interrupted installation leaves files that would fail the next one.
-  for (const part of ["bin", "env"]) rmSync(join(directory, part), { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
-  run(install);
-  if (found() === undefined && fallback !== undefined) run(fallback);
-  const actual = found();
-  if (actual === undefined) throw new Error(`cannot install ${name} ${version}; install it by hand and put it on PATH`);
-  if (actual !== version)
-    console.error(`cannot install ${name} ${version}; using ${actual}, whose findings may differ`);
-  return env;
+    .filter((path) => !exempt.has(path) && lstatSync(join(root, path), { throwIfNoEntry: false })?.isFile())
+    .filter((path) => pattern.test(path) || shebang?.test(readFileSync(join(root, path)).toString("latin1", 0, 256)));
 }
