@@ -20,8 +20,20 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
-      # It adds the table of instructions to the summary if the change touches the server.
+      # It adds the table of instructions to the summary.
       - run: .ci/run
+  # The rest of the suites that the gate samples, after each merge.
+  slow:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: .ci/full --again slow
   # What a newcomer runs, with nothing but Node. On Windows, the steps run in PowerShell.
   platforms:
     strategy:

@@ -37,7 +37,7 @@ jobs:
             echo "HAS_BINARY=true" >>"$GITHUB_ENV"
             pnpm compat add HEAD
             # The record of a minor release outdates the steps that read it.
-            if [[ $version = *.0 ]]; then .ci/full compat node/previous; else pnpm compat "$(git rev-parse --short=7 HEAD)"; fi
+            if [[ $version = *.0 ]]; then .ci/full compat node/previous slow; else pnpm compat "$(git rev-parse --short=7 HEAD)"; fi
           fi
           # The site has the changelogs.
           .ci/full --again site

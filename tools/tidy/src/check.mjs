@@ -3,8 +3,8 @@ import { exec } from "node:child_process";
 
 /** Lanes run side by side, and the steps of a lane in order. */
 const LANES = [
-  ["biome check --error-on-warnings .", "pnpm --silent types"],
-  ["knip --no-config-hints", "pnpm --silent build", "turbo run api publishable --continue --output-logs=errors-only"],
+  ["biome check --error-on-warnings .", "pnpm --silent types", "knip --no-config-hints"],
+  ["pnpm --silent build", "turbo run api publishable --continue --output-logs=errors-only"],
 ];
 /** This step needs the build, and it writes generated files that the others read. */
 const LAST = "pnpm --silent tidy";

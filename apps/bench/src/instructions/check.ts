@@ -34,6 +34,11 @@ export async function checkInstructions(
   if (functions > 0) {
     for (const comparison of comparisons) console.log(`\n${layOut(functionRows(comparison, functions))}`);
   }
+  return printVerdict(comparisons);
+}
+
+/** Prints the counts, also to GitHub's summary, and returns whether one has risen. */
+export function printVerdict(comparisons: readonly Comparison[]): boolean {
   const rows = summaryRows(comparisons);
   console.log(`\n${layOut(rows)}`);
   const summary = process.env.GITHUB_STEP_SUMMARY;

@@ -1,6 +1,6 @@
 /** The steps of `.ci/full`, and the subject of each: what it exists to test, not all that its programs import. */
 import { patchRecords, previousMinor } from "../previous-release.mjs";
-import { BUILD, OLDEST_NODE, ROOT, SIMULATE, UNIT_TESTS, UNSHALLOW } from "./common.mjs";
+import { BUILD, integrationFiles, OLDEST_NODE, ROOT, SIMULATE, SLOW_TESTS, UNIT_TESTS, UNSHALLOW } from "./common.mjs";
 import { files, isDocument, sources, tests } from "./rules.mjs";
 import { uses } from "./steps.mjs";
 
@@ -9,7 +9,8 @@ import { uses } from "./steps.mjs";
 const help = `Usage: .ci/full [--begin | --status | --again] [STEP or GROUP]...
 
 The checks that are too slow for the merge gate, use fresh seeds, or depend on the machine's speed. Run them on a quiet
-machine. They need what .ci/run needs, and go. The container and fleet steps need root.
+machine. They need what .ci/run needs, and go. The container and fleet steps need root. The group "slow" has the rest
+of the suites that .ci/run samples.
 
 Each step must pass once on the candidate of a minor release. It is then skipped until its subject changes, also for that
 release's patches, as .ci/record.tsv records. Random searches run first, and one that has failed repeats its seed.
@@ -155,7 +156,7 @@ const timed = [
   step("alone", "torture/ensemble", 20, [TORTURE, CONSENSUS, ...ENSEMBLE, MEMBER, ENGINE], ({ seed, scale }) => `pnpm torture --minutes ${2 * scale} --seed ${seed}`),
   step("alone", "torture/standalone", 10, [TORTURE, code("server", ""), code("tree"), ENGINE], ({ seed, scale }) => `pnpm torture --servers 1 --minutes ${scale} --seed ${seed}`),
   step("alone", "torture/io-threads", 20, [TORTURE, CONNECTIONS], ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
-  // The gate runs this suite without I/O threads.
+  // The gate and the group `slow` run this suite without I/O threads.
   step("alone", "behaviour/rookery", 20, [...BEHAVIOUR_SUITE, ...SEMANTICS, SESSIONS, CONNECTIONS], ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
   // It bounds the rollback's pause, and needs its rate of writes.
   step("alone", "size", 60, [sources("tools/torture/src/size/"), ...BACKUP, ...TAKEOVER, ENGINE, code("server", "member/state-commits", "member/snapshots/", "member/startup/", "member/disk-space/", "member/replication/", "member/membership/"), pages("capacity")], "pnpm --filter @rookery/torture size"),
@@ -170,7 +171,7 @@ const wide = [
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties/recipes", 15, [code("recipes")], properties("packages/recipes")),
   step("wide", "properties/others", 15, [code("tree"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], properties(":!packages/recipes")),
-  // The gate runs the integration tests on the image's Node. The binary starts differently on others.
+  // The other steps run the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, [...START, isManifest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
   step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
   step("wide", "node/previous", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: PREVIOUS_NODE }),
@@ -265,8 +266,45 @@ const busy = [
 const waiting = [
   step("waiting", "storage/churn", 30, [STATE, CHURN], ({ seed, scale }) => `pnpm --filter @rookery/torture churn --minutes ${20 * scale} --seed ${seed}`),
   step("waiting", "soak/leases", 20, [code("recipes"), code("client", "session/"), SESSIONS, tests("lease-ensembles"), files("packages/recipes/test/lease-holders")], "pnpm test:soak packages/recipes/test/lease-ensembles"),
-  // The gate runs kazoo against one server.
+  // `slow/kazoo` runs it against one server.
   interop("kazoo", WIRE, { load: "waiting", command: "SERVERS=3 tools/interop/kazoo/run.sh" }),
+];
+
+/** The libraries for applications, and the examples. A patch of them does not outdate the other slow tests. */
+const LIBRARIES = "^(packages/(client|recipes|node-zookeeper-client)|apps/examples)/";
+/** What the slow tests on one side of {@link LIBRARIES} exist to test, and those tests. @param {boolean} ofLibraries */
+function slowTested(ofLibraries) {
+  const isSource = sources("packages/", "apps/", "packaging/", "tools/release/", "tools/tidy/");
+  /** @type {Rule} */
+  const rule = (path) =>
+    new RegExp(LIBRARIES).test(path) === ofLibraries &&
+    (isSource(path) || isDocument(path) || path.endsWith(".integration.test.ts"));
+  return [rule, files(SLOW_TESTS)];
+}
+
+/** @param {string} name @param {Rule[]} subject @param {string[]} runs */
+function fixedSeeds(name, subject, ...runs) {
+  const command = runs.map((flags) => `${SIMULATE} --fixed ${flags}`).join(" && ");
+  return step("busy", `slow/seeds-${name}`, 50, [SIMULATOR, files("tools/simulator/seeds.txt"), ...subject], command);
+}
+
+/** The rest of the suites that the gate only samples. Like the gate, they have fixed seeds and compare no times. */
+// biome-ignore format: a line for each step
+const slow = [
+  step("waiting", "slow/kazoo", 40, [suite("kazoo"), ...SEMANTICS], "tools/interop/kazoo/run.sh"),
+  step("wide", "slow/tests", 50, [...slowTested(false), SIMULATOR, TORTURE, COMPAT], `pnpm test:integration ${integrationFiles("slow", `grep -vE '${LIBRARIES}'`)}`, FIXED_PORTS),
+  // An example's tests skip Redis if it is missing.
+  step("wide", "slow/library-tests", 30, [...slowTested(true), code("server", "")], `source tools/interop/lib.sh; need redis-server redis-server; pnpm test:integration ${integrationFiles("slow", `grep -E '${LIBRARIES}'`)}`, FIXED_PORTS),
+  step("wide", "slow/oldest-node", 25, [sources("packages/", "apps/rookery/")], UNIT_TESTS, { node: OLDEST_NODE }),
+  step("wide", "slow/instructions", 40, [sources("apps/bench/src/instructions/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `${UNSHALLOW}; pnpm bench check --cases instructions --loads ensemble,multis,one --if-changed`),
+  step("busy", "slow/compat", 30, [COMPAT, ENGINE, code("server", ""), CONSENSUS, code("tree"), code("protocol"), ...BACKUP], "pnpm compat --quick", FIXED_PORTS),
+  step("busy", "slow/behaviour", 30, [...BEHAVIOUR_SUITE, ...SEMANTICS, SESSIONS, CONNECTIONS], "tools/behaviour/run.sh rookery test/hostile test/restart"),
+  fixedSeeds("tier2", [CONSENSUS, ...ENSEMBLE, MEMBER, LOG, code("tree")], "--tier 2 --quick"),
+  fixedSeeds("tier1", [CONSENSUS, sources("packages/consensus/spec/")], "--quick", "--swarm hung", "--swarm model"),
+  fixedSeeds("ensembles", [CONSENSUS, ...ENSEMBLE, MEMBER, ...BACKUP], ...["operator", "elections", "standalone", "tolerance"].map((swarm) => `--tier 2 --swarm ${swarm}`)),
+  fixedSeeds("connections", [CONSENSUS, CONNECTIONS, MEMBER], "--tier 2 --swarm connections --quick", "--tier 2 --swarm fleet"),
+  // Its clients write as fast as they can, which would starve tests.
+  step("alone", "slow/takeover", 15, [suite("takeover"), ...TAKEOVER], "tools/interop/takeover/run.sh release-3.9-3"),
 ];
 
 /** These may wait for a core as long as the others run. */
@@ -278,7 +316,9 @@ const background = [
 
 /** Random searches find the faults, so they report first. The simulator's are the most fertile. */
 const searches = [...busy, ...waiting, ...wide, ...timed].filter((each) => uses(each, "seed"));
-const others = [...timed, ...wide, ...busy, ...waiting, ...background].filter((each) => !searches.includes(each));
+const others = [...slow, ...timed, ...wide, ...busy, ...waiting, ...background].filter(
+  (each) => !searches.includes(each),
+);
 
 /** @type {import("./command.mjs").Plan} */
 export const FULL = {

@@ -1,5 +1,8 @@
-/** The steps of `.ci/run`. */
-import { BUILD, OLDEST_NODE, ROOT, SIMULATE, UNIT_TESTS, UNSHALLOW } from "./common.mjs";
+/**
+ * The steps of `.ci/run`, which must take about ten minutes on two cores. It has all unit tests, the quick integration
+ * tests, and a sample of each slower suite. The group `slow` of `.ci/full` has the rest of those.
+ */
+import { BUILD, BUILD_SIMULATOR, integrationFiles, OLDEST_NODE, ROOT, SIMULATE, UNSHALLOW } from "./common.mjs";
 import { packageManagerOf } from "./queue.mjs";
 
 /** @import { Step } from "./steps.mjs" */
@@ -7,52 +10,34 @@ import { packageManagerOf } from "./queue.mjs";
 const help = `Usage: .ci/run [STEP or GROUP]...
 
 The merge gate. Every seed is fixed, no step compares times, and none is skipped. .ci/full has the other checks.
-It needs node, npm, python3, gcc, java, mvn, and helm or micromamba. The steps install what else they need.
+It needs node, npm, python3, gcc, java, mvn and micromamba. The steps install what else they need.
 `;
 
-/** @param {string} name @param {number} minutes @param {string[]} runs @returns {Step} */
-function seeds(name, minutes, ...runs) {
-  const command = runs.map((flags) => `${SIMULATE} ${flags}`).join(" && ");
-  return { name: `seeds/${name}`, load: "busy", minutes, command };
-}
+/** Each of them is in tools/simulator/seeds.txt. */
+const SEEDS = [
+  "--seeds 1..40",
+  "--tier 2 --seeds 1,1001,3000,10001",
+  "--tier 2 --swarm operator --seeds 15,25,260,713",
+  "--tier 3 --fixed",
+];
 
+// biome-ignore format: a line for each step
 /** @type {Step[]} */
 const steps = [
-  BUILD,
+  // `pnpm check` writes the declarations, beside its other work.
+  { ...BUILD, command: `pnpm exec turbo run build --output-logs=errors-only && ${BUILD_SIMULATOR}` },
   // It rewrites generated sources, which other steps read.
   { name: "check", load: "alone", minutes: 25, command: "pnpm check" },
-  // An example's tests skip Redis if it is missing.
-  {
-    name: "install",
-    load: "alone",
-    minutes: 20,
-    command:
-      "source tools/interop/lib.sh; source tools/interop/sasl/kdc.sh; need_kdc; need redis-server redis-server; need valgrind valgrind; fetch_kazoo; fetch_jars",
-  },
+  { name: "lint", load: "waiting", minutes: 25, command: "pnpm lint" },
   { name: "test", load: "wide", minutes: 25, node: "machine", command: `npx -y ${packageManagerOf(ROOT)} test` },
-  { name: "oldest-node", load: "wide", minutes: 25, node: OLDEST_NODE, command: UNIT_TESTS },
-  // It runs two builds side by side. Their counts do not depend on the machine's load.
-  {
-    name: "instructions",
-    load: "wide",
-    minutes: 40,
-    command: `${UNSHALLOW}; pnpm bench check --cases instructions --if-changed`,
-  },
-  { name: "kazoo", load: "waiting", minutes: 40, command: "tools/interop/kazoo/run.sh" },
-  // These two fill both cores, but so much of them is waiting that the seeds run beside them.
-  { name: "integration", load: "busy", minutes: 50, holds: "fixed ports", command: "pnpm test:integration" },
-  { name: "compat", load: "busy", minutes: 30, holds: "fixed ports", command: "pnpm compat --quick" },
-  { name: "behaviour", load: "busy", minutes: 30, command: "tools/behaviour/run.sh rookery" },
-  seeds("tier2", 50, "--tier 2 --fixed --quick"),
-  seeds("tier1", 20, "--fixed --quick", "--swarm hung --fixed"),
-  seeds("fleet", 25, "--tier 2 --swarm fleet --fixed"),
-  seeds("elections", 25, "--tier 2 --swarm elections --fixed", "--tier 2 --swarm standalone --fixed"),
-  seeds("connections", 20, "--tier 2 --swarm connections --fixed --quick", "--tier 2 --swarm tolerance --fixed"),
-  seeds("operator", 15, "--tier 2 --swarm operator --fixed"),
-  seeds("takeovers", 15, "--tier 3 --fixed"),
-  seeds("model", 15, "--swarm model --fixed"),
-  // Its clients write as fast as they can, which would starve tests.
-  { name: "takeover", load: "alone", minutes: 15, command: "tools/interop/takeover/run.sh release-3.9-3" },
+  // It counts two loads side by side. Their counts do not depend on the machine's load.
+  { name: "instructions", load: "wide", minutes: 40, command: `${UNSHALLOW}; pnpm bench instructions` },
+  // These two fill both cores, but so much of them is waiting that others run beside them.
+  { name: "integration", load: "busy", minutes: 25, holds: "fixed ports", command: `pnpm test:integration ${integrationFiles("quick")}` },
+  { name: "compat", load: "busy", minutes: 15, holds: "fixed ports", command: "pnpm compat --quick documented data/killed data/ensemble data/sqlite" },
+  { name: "behaviour", load: "busy", minutes: 15, command: "tools/behaviour/run.sh rookery --exclude '**/{hostile,restart}.*'" },
+  { name: "seeds", load: "busy", minutes: 15, command: SEEDS.map((flags) => `${SIMULATE} ${flags}`).join(" && ") },
+  { name: "oldest-node", load: "busy", minutes: 15, node: OLDEST_NODE, command: "pnpm exec vitest run packages/server/src/server.test.ts packages/recipes/src/locks/mutex.test.ts" },
 ];
 
 /** @type {import("./command.mjs").Plan} */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ROOT } from "./common.mjs";
+import { ROOT, UNIT_TESTS } from "./common.mjs";
 import { FULL } from "./full.mjs";
 import { GATE } from "./gate.mjs";
 import { keysOf } from "./inputs.mjs";
@@ -55,6 +55,8 @@ describe("a change of one file", () => {
     ["packages/client/src/auth/sasl.ts", "interop/authentication interop/sasl", "interop/start-scripts"],
     ["packaging/bin/zkEnv.sh", "interop/start-scripts debian", "interop/authentication"],
     ["packages/recipes/test/recipe-faults.test.ts", "faults/recipes", "interop/recipes faults/client"],
+    ["packages/recipes/src/locks/mutex.ts", "slow/library-tests slow/oldest-node", "slow/tests slow/compat"],
+    ["packages/admin/src/app.ts", "slow/tests", "slow/library-tests"],
     ["tools/interop/go/run.sh", "interop/go", "interop/java"],
     ["pnpm-lock.yaml", "image debian node/oldest interop/install", "seeds/tier1"],
     ["apps/docs/pages/takeover.md", "site takeover/observer kubernetes/takeover", "bench interop/kafka"],
@@ -93,6 +95,7 @@ it("runs the unit tests on the machine's Node and on the oldest, and the rest of
     { name: "test", node: "machine" },
     { name: "oldest-node", node: oldest },
   ]);
+  expect(FULL.steps).toContainEqual(expect.objectContaining({ command: UNIT_TESTS, node: oldest }));
   expect(read("README.md")).toContain(commandOf(own[0] as Step, { seed: 1, scale: 1 }));
   expect(read("Dockerfile")).toContain(`/node:${IMAGE_NODE.split(".")[0]}-`);
 });
