@@ -55,7 +55,7 @@ describe("a change of one file", () => {
     ["packages/client/src/auth/sasl.ts", "interop/authentication interop/sasl", "interop/start-scripts"],
     ["packaging/bin/zkEnv.sh", "interop/start-scripts debian", "interop/authentication"],
     ["packages/recipes/test/recipe-faults.test.ts", "faults/recipes", "interop/recipes faults/client"],
-    ["packages/recipes/src/locks/mutex.ts", "slow/library-tests slow/oldest-node", "slow/tests slow/compat"],
+    ["packages/recipes/src/locks/mutex.ts", "slow/library-tests slow/oldest-node", "slow/tests slow/kazoo"],
     ["packages/admin/src/app.ts", "slow/tests", "slow/library-tests"],
     ["tools/interop/go/run.sh", "interop/go", "interop/java"],
     ["pnpm-lock.yaml", "image debian node/oldest interop/install", "seeds/tier1"],
