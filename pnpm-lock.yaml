@@ -497,9 +497,6 @@ importers:
       '@rookery/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@rookery/server':
-        specifier: workspace:*
-        version: link:../server
       '@rookery/storage':
         specifier: workspace:*
         version: link:../storage
@@ -513,6 +510,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/server':
+        specifier: workspace:*
+        version: link:../server
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage

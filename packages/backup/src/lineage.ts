@@ -1,8 +1,7 @@
 /** The record of a restore, in the rows of a full backup. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { lineageOfRow } from "@rookery/server/internal";
 import type { StateChange } from "@rookery/storage";
-import { LINEAGE_KEY, TABLE } from "@rookery/tree/internal";
+import { LINEAGE_KEY, lineageOfRow, TABLE } from "@rookery/tree/internal";
 import { readBlocks } from "./format.ts";
 
 export function lineageAmong(rows: readonly StateChange[]): Lineage | undefined {

@@ -1,6 +1,5 @@
 /** Restores backups into an empty storage engine, and checks backups without an engine. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { type Intent, publishedIn, rowOfLineage } from "@rookery/server/internal";
 import {
   type Installation,
   type LogEntry,
@@ -10,7 +9,16 @@ import {
   TRANSACTION,
 } from "@rookery/storage";
 import { INSTALL_BYTES_MAX } from "@rookery/storage/internal";
-import { decodeTransaction, EPOCH_MEMBERS_KEY, MEMBERS_KEY, TABLE } from "@rookery/tree/internal";
+import { Tree } from "@rookery/tree";
+import {
+  CONFIG_PATH,
+  decodeTransaction,
+  EPOCH_MEMBERS_KEY,
+  type Intent,
+  MEMBERS_KEY,
+  rowOfLineage,
+  TABLE,
+} from "@rookery/tree/internal";
 import { BackupError } from "@rookery/zookeeper-files";
 import { zxidOf, zxidText } from "@rookery/zookeeper-files/internal";
 import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
@@ -89,12 +97,17 @@ export async function restore(
   await replay(engine, last.index);
   const intent = isClone ? "clone" : replaces ? "replace" : "unsaid";
   // mutation: restore-needs-intent
-  if (intent === "unsaid" && publishedIn(engine).length > 1) throw withoutIntent(head.clusterId);
+  if (intent === "unsaid" && hasSeveralMembers(engine)) throw withoutIntent(head.clusterId);
   await useNewestFormat(engine);
   await beginIncarnation(engine, last.epoch, clock);
   await recordSource(engine, head.clusterId, intent);
   const source = { clusterId: head.clusterId, untilMs: tail.untilMs };
   return { position: positionOf(last), rows, entries: tail.count, isReached: tail.hasAll, source };
+}
+
+function hasSeveralMembers({ state }: StorageEngine): boolean {
+  const config = new Tree(state, { cacheBytesMax: 1 << 20 }).find(CONFIG_PATH)?.data();
+  return (config?.toString("utf8").match(/^server\./gm)?.length ?? 0) > 1;
 }
 
 function withoutIntent(clusterId: string): BackupError {

@@ -33,7 +33,6 @@ export { fetchState } from "./member/snapshots/corrupt-state-recovery.ts";
 export { rowsOf } from "./member/startup/boot.ts";
 export { countsAsEmpty } from "./member/startup/misconfigured-first-start.ts";
 export { othersIn, publishedIn } from "./member/startup/offline-membership.ts";
-export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/startup/restore-record.ts";
 export { budgetOf } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";

@@ -1,9 +1,9 @@
 /** The peer port of a standalone server whose data replaces an ensemble (`identity/replaced-ensemble-handshake.ts`). */
 import { randomInt } from "node:crypto";
 import type { StorageEngine } from "@rookery/storage";
+import { lineageIn } from "@rookery/tree/internal";
 import { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
 import type { Logger } from "./logger.ts";
-import { lineageIn } from "./member/startup/restore-record.ts";
 import { DEFAULT_OPTIONS, type EnsembleOptions } from "./options.ts";
 import { RUNTIME } from "./runtime.ts";
 import { meshOf } from "./server.ts";

@@ -4,6 +4,7 @@ export { addIdentities, authenticate, fixAcl, isOpenToAll, permits, shownUser } 
 export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
 export { keeperResults } from "./keeper/results.ts";
 export { writeMultiHeader, writeStat } from "./reads/reads.ts";
+export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./store/restore-record.ts";
 export { EPOCH_MEMBERS_KEY, LINEAGE_KEY, MEMBERS_KEY, rowOfFormat, TABLE, unconfirmedRootIn } from "./store/schema.ts";
 export { passwordHashesIn, rowsOfState, StoredState } from "./store/stored.ts";
 export {

@@ -46,13 +46,16 @@ backup:
     requests: { cpu: 10m, memory: 128Mi }
 
 # Restores a backup, once, into an ensemble whose volumes are all empty. The next upgrade must disable it, and reset from,
-# clone, toTime and ensemble, since --reuse-values would apply them to the next restore.
+# clone, replace, toTime and ensemble, since --reuse-values would apply them to the next restore.
 restore:
   enabled: false
   # Default: the backup target. Otherwise another bucket, or a path below /backups.
   from: ""
   # Whether to make a copy beside the backup's ensemble, which goes on, as for staging.
   clone: false
+  # Whether the backup's ensemble must stop when it meets this one. `from` needs this or `clone`. A release's own backup
+  # replaces it.
+  replace: false
   # The point in time to restore. Default: the latest. Example: "2026-01-31T12:00:00Z".
   toTime: ""
   # The id that `rookery verify` prints, if unrelated ensembles share the backup target.

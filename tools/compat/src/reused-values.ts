@@ -23,6 +23,7 @@ const UPGRADES = {
   "a restore from a bucket, with TLS": [
     "restore.enabled=true",
     "restore.from=s3://bucket/zk/",
+    "restore.replace=true",
     "tls.enabled=true",
     "tls.issuerRef.name=ca",
   ],

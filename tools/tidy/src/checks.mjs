@@ -49,7 +49,7 @@ const MAY_USE = new Map(
     config: ["server", "credentials", "storage-lmdb", "protocol"],
     shell: ["client", "config", "credentials", "server", "protocol"],
     "zookeeper-files": ["consensus", "tree", "storage", "protocol"],
-    backup: ["zookeeper-files", "consensus", "server", "tree", "storage", "protocol"],
+    backup: ["zookeeper-files", "consensus", "tree", "storage", "protocol"],
     takeover: [
       "backup",
       "zookeeper-files",

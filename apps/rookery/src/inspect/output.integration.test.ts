@@ -21,7 +21,7 @@ describe("a backup to standard output", { timeout: 120_000 }, () => {
   const at = useRookery();
 
   it("a backup to standard output fails on a short write, and restore prints only its own zxid", () => {
-    const { out, problem } = at.run("restore", BACKUP, "--data-dir=data");
+    const { out, problem } = at.run("restore", BACKUP, "--replace", "--data-dir=data");
     expect(out).toMatch(/^Restored \d+ records up to zxid 0x100000050 into .*\n$/);
     expect(problem).toMatch(/^This replaces ensemble/);
     const backUp = (before: string) => {

@@ -1,6 +1,6 @@
 /**
- * Keeps the configuration files in step with reconfigs, for scripts that read them. The server itself relies on its
- * data.
+ * Keeps the configuration files in step with reconfigs, for scripts that read them, and for a start with an empty disk.
+ * A server with data relies on that.
  */
 import { isUtf8 } from "node:buffer";
 import { randomBytes } from "node:crypto";

@@ -1,6 +1,7 @@
 /** Whether the next start of this server would have the members of a reconfig in its `server.N` lines. */
-import { accessSync, constants } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { randomBytes } from "node:crypto";
+import { accessSync, constants, linkSync, realpathSync, rmSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { type ConfigurationInput, configure } from "@rookery/config";
 import { type EnsembleOptions, idOf, staticTextOf } from "@rookery/config/internal";
 
@@ -13,7 +14,7 @@ export function canRewriteLines(
   sources: ConfigurationInput | undefined,
 ): boolean {
   const file = sources?.file;
-  if (sources === undefined || file === undefined || ![file.path, dirname(file.path)].every(isWritable)) return false;
+  if (sources === undefined || file === undefined || !isReplaceable(file.path)) return false;
   const lines = members.map((one) => `server.${idOf(one)}=${one.sid}.invalid:1:2:${one.role}\n`);
   const dynamic = { path: `${resolve(file.path)}.dynamic.0`, text: lines.join("") };
   const text = staticTextOf(file, dynamic, sources);
@@ -23,9 +24,14 @@ export function canRewriteLines(
   return next.ok && next.configuration.ensemble?.members.every(({ host }) => host.endsWith(".invalid")) === true;
 }
 
-function isWritable(path: string): boolean {
+/** A rename must be able to replace the file. A link beside it fails for the same reasons, such as a mounted file. */
+function isReplaceable(path: string): boolean {
   try {
-    accessSync(path, constants.W_OK);
+    const real = realpathSync(path);
+    for (const each of [real, dirname(path)]) accessSync(each, constants.W_OK);
+    const probe = join(dirname(real), `.${basename(real)}.${randomBytes(4).toString("hex")}`);
+    linkSync(real, probe);
+    rmSync(probe);
     return true;
   } catch {
     return false;

@@ -58,7 +58,8 @@ export async function answerOldServers(
   sources: ConfigurationInput,
   logger: Logger,
 ): Promise<void> {
-  const { lineageIn, openStandalonePort } = await import("@rookery/server/internal");
+  const { openStandalonePort } = await import("@rookery/server/internal");
+  const { lineageIn } = await import("@rookery/tree/internal");
   if (lineageIn(engine.state)?.replaces === undefined) return;
   const warn = (reason: string) =>
     logger.warn(

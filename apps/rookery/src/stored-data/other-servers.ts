@@ -4,8 +4,9 @@ import { connect } from "node:net";
 import { isSuccessor, zxidText } from "@rookery/backup/internal";
 import { type ConfigurationInput, configure } from "@rookery/config";
 import { type EnsembleOptions, idOf } from "@rookery/config/internal";
-import { askPeers, lineageIn, publishedIn } from "@rookery/server/internal";
+import { askPeers, publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
+import { lineageIn } from "@rookery/tree/internal";
 import { sourcesOf } from "../read-settings.ts";
 import type { Loss } from "./losses.ts";
 

@@ -18,7 +18,7 @@ export function hasSeveralAddresses(member: EnsembleMember): boolean {
 }
 
 /** The hosts that, in a server's own line, mean all addresses of its machine. */
-export const WILDCARDS: readonly string[] = ["0.0.0.0", "::"];
+const WILDCARDS: readonly string[] = ["0.0.0.0", "::"];
 
 export function isWildcard(host: string): boolean {
   return WILDCARDS.includes(host);

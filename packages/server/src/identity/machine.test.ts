@@ -1,12 +1,12 @@
 import type { Lineage } from "@rookery/protocol/peer";
 import { openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
+import { type Intent, lineageIn, rowOfLineage } from "@rookery/tree/internal";
 import { describe, expect, it } from "vitest";
 import { membersIn } from "../ensemble/ensemble-text.ts";
 import { sidOf } from "../ensemble/members.ts";
 import type { PeerIdentity } from "../ensemble/peer-network-interface.ts";
 import { type Diagnosis, textOf } from "../ensemble/remedy.ts";
-import { type Intent, lineageIn, rowOfLineage } from "../member/startup/restore-record.ts";
 import { foundingOf, mayBootstrap, outgrownBy } from "./bootstrap.ts";
 import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";

@@ -8,6 +8,7 @@
  */
 
 import type { BootState, Limits } from "@rookery/consensus";
+import { lineageIn } from "@rookery/tree/internal";
 import { Audit } from "../audit/audit.ts";
 import type { AuditLog } from "../audit/event.ts";
 import type { MemoryBudget } from "../memory-budget.ts";
@@ -59,7 +60,6 @@ import { recountDigest } from "./startup/digest-recount.ts";
 import { firstOwnEpochOf, hasOnlyJoined, refuseOthersData } from "./startup/disk-ensemble.ts";
 import { Formats } from "./startup/formats.ts";
 import { migratedEpochs, migrateState, storedFormat } from "./startup/migration.ts";
-import { lineageIn } from "./startup/restore-record.ts";
 import { StateCommits } from "./state-commits.ts";
 import { Writes } from "./writes.ts";
 

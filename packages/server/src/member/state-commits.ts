@@ -173,7 +173,7 @@ export class StateCommits {
       isReplaying: tree.applied.index < this.replayedIndex,
       isDiskShort: engine.wantsCommit === true || this.replication.logSpace.isShort,
     });
-    if (reason !== undefined) this.commitState();
+    if (reason !== undefined || !this.isStored(0)) this.commitState();
   }
 
   /** While entries wait for the commit under way, its share of the limits grows, and lets some of them through. */
@@ -209,10 +209,11 @@ export class StateCommits {
     return this.base.tree.applied.index <= this.base.engine.log.last.index;
   }
 
-  /** Whether the state has this entry, and does not say that the disk is filling when it has caught up. */
+  /** Whether the state has this entry, and says truly whether the disk is filling. A snapshot has the word of its sender. */
   private isStored(index: number): boolean {
     const { tree, engine, isFilling } = this.base;
-    return engine.state.applied.index >= index && (isFilling || !tree.isFilling);
+    const stored = engine.state.applied.index;
+    return stored >= index && (stored === 0 || isFilling === tree.isFilling);
   }
 
   private commitState(): void {

@@ -53,9 +53,9 @@ volumeMounts:
 
 {{/* With --reuse-values, a choice that outlived its restore would apply to the next one. */}}
 {{- define "rookery.checkRestore" -}}
-{{- range list "from" "toTime" "ensemble" "clone" }}
+{{- range list "from" "toTime" "ensemble" "clone" "replace" }}
 {{- if and (get $.Values.restore .) (not $.Values.restore.enabled) }}
-{{- fail (printf "restore.%s is set without restore.enabled, and would apply to the next restore. Add --set restore.from=,restore.toTime=,restore.ensemble=,restore.clone=false" .) }}
+{{- fail (printf "restore.%s is set without restore.enabled, and would apply to the next restore. Add --set restore.from=,restore.toTime=,restore.ensemble=,restore.clone=false,restore.replace=false" .) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -109,6 +109,9 @@ spec:
   args:
     {{- include "rookery.founderArgs" . | nindent 4 }}
     - {{ $restore.from | default $target | required "restore.enabled needs restore.from, backup.bucket or backup.claimName" | quote }}
+    {{- if and $restore.from (eq (empty $restore.clone) (empty $restore.replace)) }}
+    {{- fail "restore.from needs either restore.replace=true, which stops the backup's ensemble, or restore.clone=true for a copy beside it" }}
+    {{- end }}
     - {{ if $restore.clone }}--clone{{ else }}--replace{{ end }}
     {{- with $restore.toTime }}
     - {{ printf "--to-time=%s" . | quote }}

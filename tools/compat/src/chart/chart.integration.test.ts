@@ -101,14 +101,16 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(await rendered(`backup: { bucket: s3://b/zk/, keep: ${keep} }`)).toContain(`- --keep=${keep}\n`);
   });
 
-  it.each(["from: /backups/other/", 'toTime: "2026-01-31T12:00:00Z"', "ensemble: abcdef0123456789", "clone: true"])(
-    "refuses a choice that has outlived its restore: %s",
-    async (choice) => {
-      const values = (enabled: boolean) => `{ backup: { claimName: b }, restore: { enabled: ${enabled}, ${choice} } }`;
-      expect(await rendered(values(true))).toContain("name: restore");
-      await expect(rendered(values(false))).rejects.toThrow("would apply to the next restore");
-    },
-  );
+  it.each([
+    "from: /backups/other/, replace: true",
+    'toTime: "2026-01-31T12:00:00Z"',
+    "ensemble: abcdef0123456789",
+    "clone: true",
+  ])("refuses a choice that has outlived its restore: %s", async (choice) => {
+    const values = (enabled: boolean) => `{ backup: { claimName: b }, restore: { enabled: ${enabled}, ${choice} } }`;
+    expect(await rendered(values(true))).toContain("name: restore");
+    await expect(rendered(values(false))).rejects.toThrow("would apply to the next restore");
+  });
 
   it.each([
     { from: '""', isClone: false },
@@ -116,9 +118,13 @@ describe("the chart", { timeout: 700_000 }, () => {
     { from: "s3://b/production/", isClone: true },
   ])("restores from $from as a clone: $isClone", async ({ from, isClone }) => {
     const text = await rendered(
-      `{ backup: { bucket: s3://b/zk/ }, restore: { enabled: true, from: ${from}, clone: ${isClone} } }`,
+      `{ backup: { bucket: s3://b/zk/ }, restore: { enabled: true, from: ${from}, clone: ${isClone}, replace: ${!isClone} } }`,
     );
-    expect(text.includes("- --clone\n")).toBe(isClone);
+    expect(text).toContain(isClone ? "- --clone\n" : "- --replace\n");
+  });
+
+  it("restores from another place only with its intent", async () => {
+    await expect(rendered("restore: { enabled: true, from: s3://b/production/ }")).rejects.toThrow("restore.replace");
   });
 
   it("makes each server wait for the restore's job before it restores", async () => {

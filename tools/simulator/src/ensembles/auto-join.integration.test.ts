@@ -2,7 +2,6 @@ import { describe, it } from "vitest";
 import {
   allVote,
   bootstraps,
-  CONFIRM_MS,
   grown,
   hasMembers,
   othersThan,
@@ -50,7 +49,7 @@ describe("servers that came by autoJoin", () => {
         world.refusals.delete(leftover);
         world.start(leftover);
         yield* world.until("I22", "the old server is refused", SETTLE_MS, () => world.refusals.has(leftover));
-        yield* world.wait(CONFIRM_MS);
+        yield* world.wait(WATCH_MS);
       }),
   );
 });

@@ -11,9 +11,9 @@ import {
   takeIncremental,
 } from "@rookery/backup";
 import { replay } from "@rookery/backup/internal";
-import { lineageIn } from "@rookery/server/internal";
 import { MemoryDisk, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { STATE_TABLES, Tree } from "@rookery/tree";
+import { lineageIn } from "@rookery/tree/internal";
 
 /** Some day in 2026. The first epoch of the restored data follows from it. */
 const NOW_MS = 1_780_000_000_000;

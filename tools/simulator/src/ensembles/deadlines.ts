@@ -3,7 +3,8 @@
  * nothing here, so the servers of a working quorum must also have accepted each other's connections.
  */
 import { createRequest, OpCode } from "@rookery/protocol/client";
-import { lineageIn, type Member } from "@rookery/server/internal";
+import type { Member } from "@rookery/server/internal";
+import { lineageIn } from "@rookery/tree/internal";
 import { isQuorumOfAll, isVoter } from "../configurations.ts";
 import { commitBoundMs, expiryBoundMs } from "../members/deadlines.ts";
 import { hex, OPEN } from "../members/model.ts";

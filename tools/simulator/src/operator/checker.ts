@@ -29,6 +29,11 @@ export function clusterIdOf({ identity, base }: Member): string | undefined {
   return identity === undefined ? idOfDisk(base.engine.meta) : identity.own;
 }
 
+/** The servers with which this file would bootstrap. */
+function votersOf(file: ConfigFile): string {
+  return file.ids.filter((id) => !file.isObserver(id) && file.get(`weight.${id}`) !== "0").join();
+}
+
 export class Checker {
   /** The cluster id of production. */
   clusterId: string | undefined;
@@ -44,9 +49,9 @@ export class Checker {
   private readonly staged = new Set<string | undefined>();
   /** The cluster ids whose replacement a command has recorded. No other ensemble may stop. */
   readonly replaced = new Set<string>();
-  /** The voters of the newest reconfig, and the files of the servers that its leader was connected to. */
+  /** The voters of the newest reconfig, and the voters in the files of the servers that its leader was connected to. */
   private judged:
-    | { readonly version: string; readonly voters: Membership; readonly files: ReadonlyMap<number, ConfigFile> }
+    | { readonly version: string; readonly voters: Membership; readonly files: ReadonlyMap<number, string> }
     | undefined;
   /** The disks that have run with a file `initialize`. */
   private readonly vouched = new Set<number>();
@@ -158,7 +163,7 @@ export class Checker {
     const isChange = next !== undefined && before?.version.counter !== next.version.counter;
     if (leader === undefined || !isChange || version === this.judged?.version) return;
     const isHeard = ({ sid }: Machine) => sid === leader.base.sid || leader.replication.core.learners.get(sid)?.active;
-    const files = production.filter(isHeard).map(({ sid, loaded }) => [sid, loaded] as const);
+    const files = production.filter(isHeard).map(({ sid, loaded }) => [sid, votersOf(loaded)] as const);
     this.judged = { version, voters: new Membership([next]), files: new Map(files) };
   }
 
@@ -179,7 +184,7 @@ export class Checker {
     const { voters, files } = this.judged ?? {};
     const isOutgrown =
       voters?.isQuorum((sid) => sids.includes(sid)) === false && sids.some((sid) => voters.isVoter(sid));
-    return !isOutgrown || founders.some(({ sid, loaded }) => files?.get(sid) !== loaded);
+    return !isOutgrown || founders.some(({ sid, loaded }) => files?.get(sid) !== votersOf(loaded));
   }
 
   private checkLeader({ host, use }: Machine, member: Member): void {

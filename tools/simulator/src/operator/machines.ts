@@ -9,7 +9,6 @@ import {
   ConsensusError,
   countsAsEmpty,
   type EnsembleOptions,
-  lineageIn,
   type Member,
   type Remedy,
   type ServerOptions,
@@ -19,6 +18,7 @@ import {
   textOf,
 } from "@rookery/server/internal";
 import type { MemoryDisk, StorageEngine } from "@rookery/storage";
+import { lineageIn } from "@rookery/tree/internal";
 import { World } from "../ensembles/world.ts";
 import type { Process, ProcessPorts } from "../members/process.ts";
 import { Checker, clusterIdOf } from "./checker.ts";
@@ -41,6 +41,8 @@ export interface Habits {
   readonly hasLogDirectory: boolean;
   /** The operator also starts empty servers with a wrong id, or without their lines. */
   readonly isBeginner?: boolean;
+  /** The servers can write each reconfig into their files. */
+  readonly hasWritableFiles?: boolean;
 }
 
 export const PLAIN: Habits = { firstId: 1, hasLogDirectory: false };
@@ -56,6 +58,8 @@ export class Machines extends World {
   readonly backups = new BackupDirectory(memoryStore());
   /** A disk of production was lost since all its members last served. */
   hasLostDisks = false;
+  /** The version of the members that each process has last written into its file. */
+  private readonly written = new WeakMap<Member, string>();
 
   constructor(
     seed: number,
@@ -198,6 +202,28 @@ export class Machines extends World {
     );
   }
 
+  private rewritesLines(file: ConfigFile): boolean {
+    return this.habits.hasWritableFiles === true && file.get("reconfigEnabled") === "true";
+  }
+
+  /** What the binary does after a reconfig. It leaves the file of a server that is no member. Call this at every step. */
+  followReconfigs(): void {
+    for (const machine of this.all) {
+      const member = this.member(machine.host);
+      if (member?.role.serving !== true || !this.rewritesLines(machine.loaded)) continue;
+      const { version, current } = member.membership;
+      if (member.replication.core.configurations[0]?.version.epoch === 0 || this.written.get(member) === version)
+        continue;
+      this.written.set(member, version);
+      if (!current.some(({ sid }) => sid === machine.sid)) continue;
+      machine.file = current.reduce(
+        (file, { sid, id = sid, host, role, weight }) =>
+          file.withServer(id, host, role === "observer").with(`weight.${id}`, weight === 1 ? undefined : `${weight}`),
+        machine.file.withoutServers(this.ids),
+      );
+    }
+  }
+
   override optionsOf(host: number): ServerOptions {
     const options = this.peerOptionsOf(host);
     const { loaded: file } = this.all[host - 1] as Machine;
@@ -218,6 +244,7 @@ export class Machines extends World {
         ...(options.ensemble as EnsembleOptions),
         members,
         clusterId,
+        rewritesLines: this.rewritesLines(file),
         electionTimeoutMs: Number(file.get("electionTimeout") ?? ELECTION_TIMEOUTS_MS[0]),
         autocreate: file.get("db.autocreate") !== "false",
       },

@@ -1,8 +1,9 @@
 /**
  * The swarm `operator` of tier 2: a random operator, the usual faults, and then the remedies that the servers print.
  */
-import { lineageIn } from "@rookery/server/internal";
+
 import { stream } from "@rookery/stage";
+import { lineageIn } from "@rookery/tree/internal";
 import { type EnsemblesResult, runStory } from "../ensembles/run.ts";
 import type { Story } from "../ensembles/world.ts";
 import { ACTIONS, SETTLE_MS } from "./actions.ts";
@@ -29,7 +30,12 @@ function habitsOf(seed: number): Habits {
   const chance = stream(seed, "habits");
   // The servers map 0 and ids above 255 to internal ones.
   const firstId = chance.one([1, 0, 0, 11, 1001]);
-  return { firstId, hasLogDirectory: chance.happens(0.5), isBeginner: seed % 10 === 5 };
+  return {
+    firstId,
+    hasLogDirectory: chance.happens(0.5),
+    isBeginner: seed % 10 === 5,
+    hasWritableFiles: chance.happens(0.5),
+  };
 }
 
 function* operate(world: Machines): Story {
@@ -37,6 +43,7 @@ function* operate(world: Machines): Story {
   world.hasTls = chance.happens(0.5);
   yield* bootstrap(world);
   world.invariants.set("operator", () => {
+    world.followReconfigs();
     checker.check();
     return false;
   });

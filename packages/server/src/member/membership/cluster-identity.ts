@@ -5,7 +5,7 @@ import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
 import { clusterIdOf } from "@rookery/storage/internal";
-import { CONFIG_PATH } from "@rookery/tree/internal";
+import { CONFIG_PATH, lineageIn } from "@rookery/tree/internal";
 import { membersOf } from "../../ensemble/config-entry-payload.ts";
 import {
   type EnsembleGuard,
@@ -36,7 +36,6 @@ import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../context.ts";
 import type { Replication } from "../replication/replication.ts";
 import { recordedMembers } from "../startup/disk-ensemble.ts";
-import { lineageIn } from "../startup/restore-record.ts";
 import { LastWrite } from "./last-write.ts";
 import type { Membership } from "./membership.ts";
 

@@ -21,9 +21,8 @@ import { FORMAT } from "@rookery/protocol/internal/peer";
 import type { Lineage } from "@rookery/protocol/peer";
 import type { Meta, StorageEngine } from "@rookery/storage";
 import type { Tree } from "@rookery/tree";
-import { decodeTransaction } from "@rookery/tree/internal";
+import { decodeTransaction, lineageIn } from "@rookery/tree/internal";
 import { EPOCHS_SKIPPED, hasHadNoLeader, recordedConfiguration } from "./disk-ensemble.ts";
-import { lineageIn } from "./restore-record.ts";
 
 /** The first format in which epoch starts name the members, votes go by disk, and the tree records the format. */
 const DISKS_FORMAT = 4;

@@ -7,12 +7,11 @@
 import { ENTRY, membersOfEpoch, quorumSystemOf } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { Tree, type Znode } from "@rookery/tree";
-import { CONFIG_PATH, decodeTransaction, STAT, sessionIdOf } from "@rookery/tree/internal";
+import { CONFIG_PATH, decodeTransaction, lineageIn, STAT, sessionIdOf } from "@rookery/tree/internal";
 import { needsPermit } from "../../identity/bootstrap.ts";
 import type { EnsembleOptions, ServerOptions } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { EPOCHS_SKIPPED, recordedMembers } from "./disk-ensemble.ts";
-import { lineageIn } from "./restore-record.ts";
 
 const CACHE_BYTES = 1 << 20;
 const READ = { entriesMax: 4096, bytesMax: 16 << 20 };

@@ -1,10 +1,10 @@
 /** The ensemble that a data directory belongs to, for commands that read it while its server does not run. */
 import type { StorageEngine } from "@rookery/storage";
 import { Tree } from "@rookery/tree";
+import { lineageIn } from "@rookery/tree/internal";
 import type { EnsembleMember } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { firstOwnEpochOf, othersOf, recordedMembers } from "./disk-ensemble.ts";
-import { lineageIn } from "./restore-record.ts";
 
 const CACHE_BYTES = 1 << 20;
 

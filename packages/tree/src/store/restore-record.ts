@@ -4,8 +4,7 @@
  */
 import type { Lineage } from "@rookery/protocol/peer";
 import type { StateChange, StateStore } from "@rookery/storage";
-import { LINEAGE_KEY, TABLE } from "@rookery/tree/internal";
-import { NO_CLUSTER } from "../../ensemble/peer-network-interface.ts";
+import { LINEAGE_KEY, TABLE } from "./schema.ts";
 
 /** How many successive restores are recorded. */
 const SOURCES_MAX = 16;
@@ -26,7 +25,7 @@ export type Intent = "replace" | "clone" | "unsaid";
 export function rowOfLineage(state: StateStore, source: string, epoch: number, intent: Intent): StateChange {
   const before = lineageIn(state);
   const withSource = (ids: readonly string[] = []) =>
-    [...ids, source].filter((id) => id !== NO_CLUSTER).slice(-SOURCES_MAX);
+    [...ids, source].filter((id) => !/^0+$/.test(id)).slice(-SOURCES_MAX);
   const lineage: Lineage = {
     sources: withSource(before?.sources),
     epoch,
