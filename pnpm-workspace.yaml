@@ -5,13 +5,16 @@ packages:
 
 catalog:
   "@arethetypeswrong/core": 0.18.5
-  # Bundled into the binary. Releases from January 2027 on need Node 22.
-  "@aws-sdk/credential-provider-node": 3.973.2
+  # Amazon's SDK is bundled into the backup package. It has announced that later releases will need Node 22.
+  "@aws-sdk/client-s3": 3.1203.0
+  "@aws-sdk/credential-provider-ini": 3.974.8
+  "@aws-sdk/credential-provider-node": 3.973.8
   "@microsoft/api-extractor": 7.60.1
+  "@smithy/core": 3.45.0
+  "@smithy/fetch-http-handler": 5.9.0
   "@types/node": 20.19.43
   "@types/node-zookeeper-client": 1.1.0
   age-encryption: 0.3.1
-  aws4fetch: 1.0.20
   esbuild: 0.27.7
   fast-check: 4.10.2
   github-slugger: 2.0.0

@@ -36,15 +36,7 @@ export default defineConfig({
   sourcemap: true,
   clean: true,
   define: { BUILD_VERSION: JSON.stringify(buildVersion("../..")) },
-  // Amazon's credential providers are bundled, in files that only a backup to S3 loads. Their packages depend on each
-  // other through ranges, so a range or a pin of ours would still install releases that have dropped our oldest Node.
-  // These options select their ES modules.
-  esbuildOptions(options) {
-    options.conditions = ["module"];
-    options.mainFields = ["module", "main"];
-  },
   async onSuccess() {
-    await cp("node_modules/@aws-sdk/credential-provider-node/LICENSE", "dist/THIRD-PARTY-aws-sdk.txt");
     // The console's page, which the admin port serves.
     await cp("../console/dist", "dist/console", { recursive: true });
     await writeEntryPoints();

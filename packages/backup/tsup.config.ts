@@ -5,7 +5,6 @@ import { defineConfig } from "tsup";
 
 /** The development dependencies that are bundled into lazily loaded files of dist. */
 const INCLUDED = [
-  "aws4fetch",
   "age-encryption",
   "@noble/ciphers",
   "@noble/curves",
@@ -21,13 +20,18 @@ export default defineConfig({
   sourcemap: true,
   clean: true,
   external: ["vitest"],
+  // Amazon's SDK is bundled, in files that only a bucket loads. Its packages depend on each other through ranges, so a
+  // range or a pin of ours would still install releases that have dropped our oldest Node. These options select their
+  // ES modules.
+  esbuildOptions(options) {
+    options.conditions = ["module"];
+    options.mainFields = ["module", "main"];
+  },
   async onSuccess() {
-    for (const name of INCLUDED) {
-      // The dependencies of age-encryption are installed beside it.
-      const [own] = ["aws4fetch", "age-encryption"].filter((one) => name === one);
-      const main = fileURLToPath(import.meta.resolve(own ?? "age-encryption"));
-      const directory = own === undefined ? join(dirname(main), "../..", name) : join(dirname(main), "..");
-      await copyFile(join(directory, "LICENSE"), `dist/THIRD-PARTY-${name.replace("/", "-").replace("@", "")}.txt`);
-    }
+    await copyFile("node_modules/@aws-sdk/client-s3/LICENSE", "dist/THIRD-PARTY-aws-sdk.txt");
+    // The dependencies of age-encryption are installed beside it.
+    const modules = join(dirname(fileURLToPath(import.meta.resolve("age-encryption"))), "../..");
+    for (const name of INCLUDED)
+      await copyFile(join(modules, name, "LICENSE"), `dist/THIRD-PARTY-${name.replace("/", "-").replace("@", "")}.txt`);
   },
 });

@@ -62,7 +62,7 @@ await buildModules({
   outdir: join(out, "bin"),
   outExtension: { ".js": ".mjs" },
   define: { BUILD_VERSION: JSON.stringify(buildVersion(root)) },
-  // The ES modules of the AWS SDK, as in apps/rookery/tsup.config.ts.
+  // The ES modules of the AWS SDK, as in packages/backup/tsup.config.ts.
   conditions: ["module"],
   mainFields: ["module", "main"],
 });

@@ -7,7 +7,8 @@ export default defineConfig({
   target: "node20",
   sourcemap: true,
   clean: true,
-  external: ["tsup", "typescript", "vitest"],
+  // No run opens a bucket, so its libraries need not be bundled.
+  external: ["tsup", "typescript", "vitest", "undici", /^@(aws-sdk|smithy)\//],
   esbuildOptions(options) {
     options.conditions = ["@rookery/source"];
   },

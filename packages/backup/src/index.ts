@@ -25,6 +25,6 @@ export {
 export { type EncryptionKeys, encryptedStore } from "./store/encrypted.ts";
 export { localDirectory } from "./store/local-directory.ts";
 export type { ObjectStore, StoredObject } from "./store/object-store.ts";
-export { s3Bucket } from "./store/s3.ts";
-export type { S3Credentials, S3Options } from "./store/s3-options.ts";
+export { s3Bucket } from "./store/s3/s3.ts";
+export type { S3Credentials, S3Options } from "./store/s3/s3-options.ts";
 export { takeFull, takeIncremental } from "./take.ts";

@@ -3,8 +3,8 @@
  */
 import { createHash } from "node:crypto";
 import type { ObjectStore } from "../src/store/object-store.ts";
-import { s3Bucket } from "../src/store/s3.ts";
-import type { S3Options } from "../src/store/s3-options.ts";
+import { s3Bucket } from "../src/store/s3/s3.ts";
+import type { S3Options } from "../src/store/s3/s3-options.ts";
 
 export type Operation =
   | "list"

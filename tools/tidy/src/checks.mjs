@@ -83,8 +83,9 @@ const MAY_DEPEND_ON = new Map(
     recipes: ["croner"],
     // Terminal colours that honour NO_COLOR, in one small file.
     shell: ["picocolors"],
-    // undici is Node's own HTTP client, without dependencies. It reaches S3 through a proxy, and is loaded only then.
-    rookery: ["commander", "picocolors", "pino", "undici", "zod"],
+    // undici is Node's own HTTP client, without dependencies. It reaches S3, also through a proxy, and is loaded only then.
+    backup: ["undici"],
+    rookery: ["commander", "picocolors", "pino", "zod"],
   }),
 );
 

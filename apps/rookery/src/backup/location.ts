@@ -10,7 +10,6 @@ import {
   type Part,
   s3Bucket,
 } from "@rookery/backup";
-import { bucketAt } from "../aws/aws-settings.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 
 const IS_BACKUP = /\.backup(\.\w+)*$/;
@@ -31,7 +30,7 @@ export async function storeAt(
   onProgress?: () => void,
 ): Promise<ObjectStore> {
   const store = isBucket(target)
-    ? s3Bucket({ ...(await bucketAt(target, undefined, signal)), signal, onProgress })
+    ? s3Bucket({ ...bucketAt(target), signal, onProgress })
     : localDirectory(target, { onProgress });
   return encryptedStore(store, {
     recipients: encryptTo ?? [],
@@ -41,6 +40,16 @@ export async function storeAt(
 
 export function isBucket(target: string): boolean {
   return target.startsWith("s3://");
+}
+
+function bucketAt(target: string): { readonly bucket: string; readonly prefix: string } {
+  const [, bucket, key = ""] = /^s3:\/\/([a-z0-9][a-z0-9._-]{1,62})(?:\/(.*))?$/i.exec(target) ?? [];
+  // Other programs accept credentials in the URL, so the message hides them.
+  if (bucket === undefined)
+    throw new Refusal(
+      `${target.replace(/\/\/.*@/, "//…@")} is not a valid bucket URL: use s3://BUCKET or s3://BUCKET/PREFIX.`,
+    );
+  return { bucket, prefix: key === "" || key.endsWith("/") ? key : `${key}/` };
 }
 
 /** Refuses an address that would be taken for a path: the backup would stay on this machine, and nobody would know. */

@@ -2,10 +2,12 @@
  * The manual's crontab on two servers for thirty days, with all that happens in a month: crashes, deposed leaders, a
  * full disk, and every fault of a bucket. Each night a point in time is restored, and compared.
  */
+
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
+import { withoutAwsSettings } from "../../test/aws-environment.ts";
 import { clockAt, Ensemble, newDisk, type Seen, seenIn } from "../../test/ensemble.ts";
 import { FakeS3 } from "../../test/fake-s3.ts";
 import { FAULTS, type Fault, injecting } from "../../test/s3-faults.ts";
@@ -100,6 +102,8 @@ function fullDisk(store: ObjectStore): ObjectStore {
     },
   };
 }
+
+withoutAwsSettings();
 
 describe("the manual's crontab", () => {
   const jobs = jobsOf(readFileSync(PAGE, "utf8"));

@@ -64,7 +64,7 @@ const SASL = [
 ];
 const BACKUP = [
   code("backup"),
-  code("rookery", "backup/", "aws/", "control/", "inspect/", "stored-data/", "zookeeper-data/", "commands/stored-data"),
+  code("rookery", "backup/", "control/", "inspect/", "stored-data/", "zookeeper-data/", "commands/stored-data"),
 ];
 const TAKEOVER = [code("takeover"), code("zookeeper-files"), code("rookery", "takeover/")];
 const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engine", "serve/")];

@@ -1,15 +1,19 @@
 /** Tests the handling of S3's responses. tools/interop/places runs the object store suite against a real server. */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
-import { bytesOf } from "../../test/world.ts";
-import type { ObjectStore } from "./object-store.ts";
+import { withoutAwsSettings } from "../../../test/aws-environment.ts";
+import { bytesOf } from "../../../test/world.ts";
+import type { ObjectStore } from "../object-store.ts";
 import { s3Bucket } from "./s3.ts";
 import type { S3Options } from "./s3-options.ts";
 
 type Answer = (asked: IncomingMessage, answer: ServerResponse, body: Buffer) => void;
 
 const COMPLETED = "<CompleteMultipartUploadResult></CompleteMultipartUploadResult>";
+
+withoutAwsSettings();
 
 let server: Server | undefined;
 
@@ -25,6 +29,8 @@ async function bucket(
 ): Promise<{ readonly store: ObjectStore; readonly asked: string[] }> {
   const asked: string[] = [];
   server = createServer(async (request, response) => {
+    // The SDK names the operation in a parameter.
+    request.url = request.url?.replace(/[?&]x-id=\w+/, "");
     asked.push(`${request.method} ${request.url}`);
     answer(request, response, await bytesOf(request));
   });

@@ -2,19 +2,22 @@
 
 import { BackupError } from "@rookery/zookeeper-files";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Ensemble, newDisk } from "../../test/ensemble.ts";
-import { FakeS3, s3Error } from "../../test/fake-s3.ts";
-import { FAULTS, injecting } from "../../test/s3-faults.ts";
-import { bytesOf } from "../../test/world.ts";
-import { backUp } from "../directory/back-up.ts";
-import { BackupDirectory } from "../directory/backup-directory.ts";
-import type { Backup } from "../directory/facts.ts";
-import { verifyDirectory } from "../directory/verify-directory.ts";
-import { memoryStore } from "./memory-store.ts";
+import { withoutAwsSettings } from "../../../test/aws-environment.ts";
+import { Ensemble, newDisk } from "../../../test/ensemble.ts";
+import { FakeS3, s3Error } from "../../../test/fake-s3.ts";
+import { FAULTS, injecting } from "../../../test/s3-faults.ts";
+import { bytesOf } from "../../../test/world.ts";
+import { backUp } from "../../directory/back-up.ts";
+import { BackupDirectory } from "../../directory/backup-directory.ts";
+import type { Backup } from "../../directory/facts.ts";
+import { verifyDirectory } from "../../directory/verify-directory.ts";
+import { memoryStore } from "../memory-store.ts";
+import { objectStoreSuite } from "../suite.ts";
 import { redirectOf } from "./s3-errors.ts";
-import { objectStoreSuite } from "./suite.ts";
 
 const BEGIN = Date.UTC(2027, 0, 31);
+
+withoutAwsSettings();
 
 objectStoreSuite({
   name: "S3 in memory",

@@ -5,13 +5,13 @@ import http, { type IncomingMessage, type RequestListener, type Server } from "n
 import https from "node:https";
 import { type AddressInfo, connect } from "node:net";
 import { join } from "node:path";
-import { pipeline } from "node:stream";
+import { pipeline, Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
+import { s3Bucket } from "@rookery/backup";
 import { createAuthority, issue, toPem } from "@rookery/credentials";
 import { Process } from "@rookery/testkit/process";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { useRookery } from "../../test/processes.ts";
-import { fetchThrough } from "./proxy-fetch.ts";
 
 const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 /** A loopback address that is not exempt from the proxy. Nothing listens there: the mock proxy uses 127.0.0.1. */
@@ -159,51 +159,77 @@ describe("a command that uses a bucket", () => {
   });
 });
 
-describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
-  async function send(listener: RequestListener, init: RequestInit, signal?: AbortSignal) {
+/** A bucket in this process, with these settings and no others. */
+function bucketWith(endpoint: string, variables: Record<string, string>, signal?: AbortSignal) {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const name of Object.keys(process.env).filter((one) => /^AWS_|_proxy$/i.test(one))) vi.stubEnv(name, undefined);
+  const own = {
+    HOME: at.directory,
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_CA_BUNDLE: file("ca", toPem(ca.certificate)),
+  };
+  for (const [name, value] of Object.entries({ ...KEYS, ...own, ...variables })) vi.stubEnv(name, value);
+  return s3Bucket({ bucket: "backups", endpoint, signal, retryDelayMs: 0 });
+}
+
+describe.each(["http", "https"])("a bucket over %s through a proxy", (scheme) => {
+  async function bucketThat(listener: RequestListener, signal?: AbortSignal) {
     const { port } = await listen(scheme, REMOTE, listener);
-    const proxy = await startProxy("http", port);
-    const request = new Request(`${scheme}://${REMOTE}:${port}/key`, init);
-    return fetchThrough(new URL(proxy.url), request, signal, toPem(ca.certificate));
+    const { url } = await startProxy("http", port);
+    return bucketWith(`${scheme}://${REMOTE}:${port}`, { [`${scheme.toUpperCase()}_PROXY`]: url }, signal);
   }
 
-  it("a proxied request carries a large body in both directions, with its length", async () => {
+  it("a large object passes the proxy in both directions, with its length", async () => {
     const body = Buffer.alloc(8 << 20, "part");
-    const echo: RequestListener = (request, response) =>
-      request.pipe(response.writeHead(200, { etag: request.headers["content-length"] }));
-    const response = await send(echo, { method: "PUT", body });
-    expect(response.headers.get("etag")).toBe(`${body.length}`);
-    expect(body.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
+    let stored: { readonly bytes: Buffer; readonly length: string | undefined } | undefined;
+    const bucket = await bucketThat(async (request, response) => {
+      if (request.method === "PUT")
+        stored = { bytes: Buffer.concat(await request.toArray()), length: request.headers["content-length"] };
+      response.writeHead(stored === undefined ? 404 : 200).end(request.method === "GET" ? stored?.bytes : "");
+    });
+    // A write reads the object back.
+    await bucket.write("key", Readable.from([body]));
+    expect([stored?.length, stored?.bytes.equals(body)]).toEqual([`${body.length}`, true]);
   });
 
-  it("a proxied response is complete although it is read after the server has closed", async () => {
+  it("a proxied download is complete although it is read after the server has closed", async () => {
     const body = Buffer.alloc(100_000, "part");
-    let closed: Promise<unknown> | undefined;
-    const response = await send((request, response) => {
-      closed = once(request.socket, "close");
-      response.end(body);
-    }, {});
-    await closed;
-    expect(body.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
+    const closed: Promise<unknown>[] = [];
+    const bucket = await bucketThat((request, response) => {
+      closed.push(once(request.socket, "close"));
+      response.setHeader("connection", "close").end(body);
+    });
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of bucket.read("key")) {
+      await closed[0];
+      chunks.push(chunk);
+    }
+    expect([closed.length, body.equals(Buffer.concat(chunks))]).toEqual([1, true]);
   });
 
   it("a proxied response may have no body", async () => {
-    expect((await send((_, response) => response.writeHead(204).end(), { method: "DELETE" })).status).toBe(204);
+    const bucket = await bucketThat((_, response) => response.writeHead(204).end());
+    await expect(bucket.remove("key")).resolves.toBeUndefined();
   });
 
-  it("a proxied request fails if the response is truncated", async () => {
+  it("a proxied download resumes if the response is truncated", async () => {
     let cut = () => {};
-    const response = await send((_, response) => {
+    const bucket = await bucketThat(({ headers }, response) => {
+      if (headers.range === "bytes=4-") return void response.writeHead(206).end(" and half");
       response.write("half");
       cut = () => response.destroy();
-    }, {});
-    cut();
-    await expect(response.text()).rejects.toThrow();
+    });
+    let text = "";
+    for await (const chunk of bucket.read("key")) {
+      text += Buffer.from(chunk);
+      cut();
+    }
+    expect(text).toBe("half and half");
   });
 
   it("a proxied request is aborted by its signal", async () => {
     const stopping = new AbortController();
-    await expect(send(() => stopping.abort(), {}, stopping.signal)).rejects.toThrow("aborted");
+    await expect((await bucketThat(() => stopping.abort(), stopping.signal)).list()).rejects.toThrow("aborted");
   });
 });
 
@@ -214,7 +240,23 @@ it("a request is aborted by its signal while the proxy does not answer CONNECT",
     stopping.abort();
     return once(socket.resume(), "end").finally(() => socket.destroy());
   });
-  const request = new Request(`https://${REMOTE}:${port}/key`);
-  await expect(fetchThrough(new URL(`http://127.0.0.1:${port}`), request, stopping.signal)).rejects.toThrow("aborted");
+  const bucket = bucketWith(`https://${REMOTE}:${port}`, { HTTPS_PROXY: `127.0.0.1:${port}` }, stopping.signal);
+  await expect(bucket.list()).rejects.toThrow("aborted");
   await closed;
+});
+
+it("a proxy's answer to CONNECT never counts as the bucket's", async () => {
+  const { server, port } = await listen("http", "127.0.0.1", () => {});
+  server.on("connect", (_, socket) => socket.on("error", () => {}).end("HTTP/1.1 404 Not Found\r\n\r\n"));
+  const bucket = bucketWith(`https://${REMOTE}:${port}`, { HTTPS_PROXY: `127.0.0.1:${port}` });
+  await expect(bucket.remove("key")).rejects.toThrow("Proxy response (404)");
+});
+
+it.each([
+  ["~/none.pem", "AWS_CA_BUNDLE names ~/none.pem, which cannot be read"],
+  [MAIN, "has no certificate"],
+])("the CA bundle %s stops requests over TLS, and no others", async (AWS_CA_BUNDLE, reason) => {
+  const { port } = await startAws("http");
+  await expect(bucketWith(`https://127.0.0.1:${port}`, { AWS_CA_BUNDLE }).list()).rejects.toThrow(reason);
+  expect(await bucketWith(`http://127.0.0.1:${port}`, { AWS_CA_BUNDLE }).list()).toEqual([]);
 });

@@ -1,15 +1,15 @@
 /** Chooses the proxy for a URL from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Lower-case names win, as in curl. */
 import { BlockList, isIP } from "node:net";
-import { Refusal } from "../stored-data/refusal.ts";
+import { BackupError } from "@rookery/zookeeper-files";
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+type Environment = Readonly<Record<string, string | undefined>>;
 
 /** To a proxy, these names would mean its own machine. */
 const LOCAL_HOSTS: readonly string[] = ["localhost", "127.0.0.1", "::1"];
 
 /**
  * @returns Undefined for a direct connection.
- * @throws {@link Refusal} if the proxy's URL is invalid. The message omits it, because it may contain a password.
+ * @throws {@link BackupError} if the proxy's URL is invalid. The message omits it, as it may have a password.
  */
 export function proxyFor(url: URL, env: Environment): URL | undefined {
   const name = url.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
@@ -18,11 +18,11 @@ export function proxyFor(url: URL, env: Environment): URL | undefined {
   if (!text || LOCAL_HOSTS.includes(hostOf(url)) || exempt.some((entry) => matches(entry, url))) return undefined;
   const address = text.includes("://") ? text : `http://${text}`;
   if (/^https?:/i.test(address) && URL.canParse(address)) return new URL(address);
-  throw new Refusal(`${name} must be an HTTP or HTTPS proxy, such as http://proxy.example.com:3128.`);
+  throw new BackupError("REFUSED", `${name} must be an HTTP or HTTPS proxy, such as http://proxy.example.com:3128.`);
 }
 
 /** The host name or IP address, without the brackets of IPv6. */
-export function hostOf({ hostname }: URL): string {
+function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/, "$1");
 }
 
@@ -49,10 +49,4 @@ function isInRange(host: string, network: string, bits: number): boolean {
   const range = new BlockList();
   range.addSubnet(network, bits, family);
   return range.check(host, family);
-}
-
-/** Whether a request needs TLS, to the server or to the proxy. Without a URL it goes to Amazon, and does. */
-export function usesTls(address: string | undefined, env: Environment): boolean {
-  const url = address === undefined ? undefined : new URL(address);
-  return url?.protocol !== "http:" || proxyFor(url, env)?.protocol === "https:";
 }
