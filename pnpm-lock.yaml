@@ -214,6 +214,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -433,6 +436,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -525,6 +531,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -953,6 +962,9 @@ importers:
         specifier: workspace:*
         version: link:../zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -978,6 +990,9 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -1030,6 +1045,9 @@ importers:
 
   tools/behaviour:
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -1094,6 +1112,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
@@ -1197,6 +1218,9 @@ importers:
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1256,6 +1280,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit

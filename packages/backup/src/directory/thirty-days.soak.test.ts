@@ -5,6 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { stream } from "@rookery/stage/chance";
 import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { withoutAwsSettings } from "../../test/aws-environment.ts";
@@ -54,13 +55,9 @@ function isDue(field: string, now: number): boolean {
   return field.startsWith("*") ? now % Number(every ?? 1) === 0 : Number(field) === now;
 }
 
-/** A seeded random number generator. */
 function seededRandom(seed: number): (sides: number) => number {
-  let state = seed;
-  return (sides) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * sides);
-  };
+  const chance = stream(seed);
+  return (sides) => chance.below(sides);
 }
 
 /** A process that is killed at its n-th step. Nothing that it does afterwards has any effect. */
