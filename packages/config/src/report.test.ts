@@ -72,7 +72,7 @@ describe("the effective settings", () => {
     expect(text).not.toContain("c2VjcmV0");
     expect(configure({ read, flags: {}, variables: {}, file: { path: "again", text } })).toMatchObject({
       ok: true,
-      configuration: { values: { dataDir: "C:\\data", tickTime: 2000 } },
+      configuration: { values: { dataDir: "my\\data", tickTime: 2000 } },
     });
   });
 });

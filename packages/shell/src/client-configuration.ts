@@ -23,6 +23,7 @@ import {
   passwordIn,
   REAL_FILES,
 } from "@rookery/credentials/internal";
+import { closest } from "@rookery/protocol/internal";
 import { Failure } from "./failure.ts";
 import { type KnownPrincipals, kerberosCredentials } from "./kerberos-credentials.ts";
 
@@ -30,7 +31,7 @@ import { type KnownPrincipals, kerberosCredentials } from "./kerberos-credential
 type Properties = ReadonlyMap<string, string>;
 
 const JAAS_FILE = "java.security.auth.login.config";
-const SWITCH = [/^(true|false)?$/i, "true or false"] as const;
+const SWITCH = [/^(true|false)$/i, "true or false"] as const;
 const PROTOCOLS = [/^((TLS(v1(\.[123])?)?|SSLv3|SSLv2Hello)\s*(,\s*|$))*$/, "a list such as TLSv1.2,TLSv1.3"] as const;
 /** The allowed values. Java reads any other as false or as the default, which would turn TLS off without a message. */
 const FORMS = {
@@ -50,8 +51,11 @@ export async function connectOptionsOf(
   known: KnownPrincipals = new Map(),
 ): Promise<ConnectOptions> {
   const properties = await propertiesOf(path, environment);
-  for (const [name, [form, allowed]] of Object.entries(FORMS)) {
-    const value = properties.get(name) ?? "";
+  for (const [key, value] of properties) {
+    const name = closest(key, Object.keys(FORMS), 1);
+    if (name === undefined) continue;
+    const [form, allowed] = FORMS[name as keyof typeof FORMS];
+    if (name !== key) throw new Failure(`${key} is not a property: did you mean ${name}?`);
     if (!form.test(value)) throw new Failure(`${name} must be ${allowed}, not ${JSON.stringify(value)}`);
   }
   const requestBytesMax = Number(properties.get("jute.maxbuffer") ?? 0);
@@ -106,7 +110,9 @@ async function tlsOf(properties: Properties): Promise<ConnectionOptions> {
       ? {}
       : { minVersion: versions[0] as SecureVersion, maxVersion: versions.at(-1) as SecureVersion }),
     ...(ciphers.ciphers === "" ? {} : { ciphers: ciphers.ciphers }),
-    ...(properties.get("ssl.hostnameVerification") === "false" ? { checkServerIdentity: () => undefined } : {}),
+    ...(properties.get("ssl.hostnameVerification")?.toLowerCase() === "false"
+      ? { checkServerIdentity: () => undefined }
+      : {}),
   };
 }
 

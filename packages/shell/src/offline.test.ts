@@ -105,7 +105,7 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   writeFileSync(at("jaas"), 'Client { a.DigestLoginModule required username="ann" password="x"; };');
   const lines = [
     "client.secure=true",
-    "ssl.hostnameVerification=false",
+    "ssl.hostnameVerification=False",
     ...["keyStore", "trustStore"].flatMap((name) => [
       `ssl.${name}.location=${at(name === "keyStore" ? "key.p12" : "trust.p12")}`,
       `ssl.${name}.password=secret`,
@@ -144,6 +144,8 @@ it.each([
   ['client.secure="true"', "client.secure must be true or false"],
   ["client.secure\\u00a0=yes", "client.secure must be true or false"],
   ["ssl.enabledProtocols=TLS1.3", "ssl.enabledProtocols must be a list"],
+  ["client.secure=", "client.secure must be true or false"],
+  ["CLIENT.SECURE=true", "did you mean client.secure?"],
   ["jute.maxbuffer=4M", "jute.maxbuffer must be a number"],
   ["ssl.keyStore.location=C:\\users", "line 2: \\u must be followed"],
   ["ssl.keyStore.password=pässword", "line 2: The file has bytes that are not UTF-8"],

@@ -1,5 +1,8 @@
 /** The shell's commands against a real server, and how it parses lines and options and reports mistakes. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openShell } from "../test/shell.ts";
 import { parseArguments } from "./arguments.ts";
@@ -85,6 +88,20 @@ describe("a line", () => {
   it("a comment is an unknown command, whatever it contains", async () => {
     await using heard = openShell(server.connectString);
     expect([await heard.shell.execute('# "caf\ufffd'), heard.shell.exitCode]).toEqual([true, 127]);
+  });
+
+  it("reconfig refuses a file with a misspelt line, which would remove a server", async () => {
+    await using heard = openShell(server.connectString);
+    const file = join(testDirectory(), "members");
+    writeFileSync(file, "server.1=a:2888:3888\nsever.2=b:2888:3888\nversion=1");
+    expect(await heard.outputOf(`reconfig -file "${file}"`)).toContain("line 2: sever.2 is not server.N");
+  });
+
+  it("cp restores data that has the character U+FFFD itself", async () => {
+    await using heard = openShell(server.connectString);
+    const file = join(testDirectory(), "tree.json");
+    await heard.outputOf("create /odd", "set -b /odd 77+9", `cp /odd "${file}"`, "delete /odd", `cp "${file}" /odd`);
+    expect(await heard.outputOf("get -b /odd", "delete /odd")).toBe("77+9\n");
   });
 
   it("an invalid quota fails", async () => {
