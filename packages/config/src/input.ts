@@ -28,7 +28,9 @@ export interface ConfigurationInput {
 
 export interface TextFile {
   readonly text: string;
-  /** The file begins with UTF-8's byte-order mark, which `text` lacks. ZooKeeper takes it for a part of the first key. */
+  /**
+   * The file begins with UTF-8's byte-order mark, which `text` lacks. ZooKeeper takes it for a part of the first key.
+   */
   readonly hasBom?: true;
 }
 

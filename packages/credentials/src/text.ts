@@ -1,6 +1,7 @@
 /**
  * Turns the bytes of a user's file into text, by the WHATWG Encoding Standard: UTF-8, unless a byte-order mark says
- * UTF-16. Nothing is guessed. Other bytes become U+FFFD or NUL, and whoever parses the text refuses them outside comments.
+ * UTF-16. Nothing is guessed. Other bytes become U+FFFD or NUL, and whoever parses the text refuses them outside
+ * comments.
  */
 import { getBOMEncoding, legacyHookDecode, TextDecoder } from "@exodus/bytes/encoding-lite.js";
 

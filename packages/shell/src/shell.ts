@@ -104,7 +104,9 @@ export class Shell implements ShellControl {
     return this.current !== undefined;
   }
 
-  /** Runs a command, given as a line or as words. Its outcome is in `exitCode`. Resolves with false if it is refused. */
+  /**
+   * Runs a command, given as a line or as words. Its outcome is in `exitCode`. Resolves with false if it is refused.
+   */
   async run(given: string | readonly string[]): Promise<boolean> {
     const { output } = this.options;
     let { json } = this.options;

@@ -234,8 +234,8 @@ function parseUsage(stats: Znode): { readonly count: number; readonly bytes: num
 const USAGE_MAX = 2 ** 63;
 
 /**
- * Reads a usage, which is undefined if any part of it is malformed. Every server rewrites the usage itself, so this must
- * read stored data exactly as earlier releases do.
+ * Reads a usage, which is undefined if any part of it is malformed. Every server rewrites the usage itself, so this
+ * must read stored data exactly as earlier releases do.
  */
 function parsePairs(text: string): Map<string, number> | undefined {
   const pairs = new Map<string, number>();

@@ -1,4 +1,6 @@
-/** Decides whether a start script may run. One that exists and may not stops the start, since it may set a protection. */
+/**
+ * Decides whether a start script may run. One that exists and may not stops the start, since it may set a protection.
+ */
 import { existsSync, lstatSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { NOT_TEXT } from "@rookery/credentials/internal";
