@@ -9,6 +9,7 @@ catalog:
   "@aws-sdk/client-s3": 3.1203.0
   "@aws-sdk/credential-provider-ini": 3.974.8
   "@aws-sdk/credential-provider-node": 3.973.8
+  "@exodus/bytes": 1.16.0
   "@microsoft/api-extractor": 7.60.1
   "@smithy/core": 3.45.0
   "@smithy/fetch-http-handler": 5.9.0

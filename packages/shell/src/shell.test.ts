@@ -1,8 +1,13 @@
 /** The shell's commands against a real server, and how it parses lines and options and reports mistakes. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openShell } from "../test/shell.ts";
+import { parseArguments } from "./arguments.ts";
 import { complete } from "./complete.ts";
+import { splitLine } from "./words.ts";
 
 let server: TestServer;
 beforeAll(async () => {
@@ -46,6 +51,65 @@ describe("a line", () => {
     );
   });
 
+  it.each([
+    ['set /app {"pool": 10}', "Too many arguments"],
+    ["set /app x 7", "Too many arguments"],
+    ["delete /app/two/deep 7", "Too many arguments"],
+    ["deleteall /app/two words", "Too many arguments"],
+    ["addauth digest ann:two words", "Too many arguments"],
+    ["close now", "Too many arguments"],
+    ["get /app/two words", 'Only "true" or "watch"'],
+    ['set /app "open', "must close at its end"],
+    ['create "/new"data', "must close at its end"],
+    ['set /app "{\\"a\\":1}"', "must close at its end"],
+    ["set -v 0 -v 7 /app x", "has two values"],
+    ["create /new two words", "does not have the form"],
+    ["create /new x world:anyone:READ", "Unknown perm type: R"],
+    ["setAcl /app world:anyone:r,digest:ann", "does not have the form"],
+    ["printwatches yes", "on|off"],
+    ["set /app caf\ufffd", "not UTF-8"],
+    ["s\0e\0t\0", "not UTF-8"],
+  ])("the line %j is refused, and changes nothing", async (line, message) => {
+    await using heard = openShell(server.connectString);
+    const state = () => heard.outputOf("ls -R /", "get -s /app");
+    const before = await state();
+    expect([await heard.shell.execute(line), heard.shell.exitCode]).toEqual([false, 1]);
+    expect(heard.err).toContain(message);
+    expect(await state()).toBe(before);
+  });
+
+  it("zkCli's optional arguments work, and so does --json as data", async () => {
+    await using heard = openShell(server.connectString);
+    for (const line of ["create /opt x world:anyone:cdrwa", "ls /opt true", "get /opt watch", "stat /opt true"])
+      expect([await heard.shell.execute(line), heard.shell.exitCode], line).toEqual([true, 0]);
+    expect(await heard.outputOf("printwatches off", "set /opt -- --json", "get /opt", "delete /opt")).toBe("--json\n");
+  });
+
+  it("a comment is an unknown command, whatever it contains", async () => {
+    await using heard = openShell(server.connectString);
+    expect([await heard.shell.execute('# "caf\ufffd'), heard.shell.exitCode]).toEqual([true, 127]);
+  });
+
+  it("reconfig refuses a file with a misspelt line, which would remove a server", async () => {
+    await using heard = openShell(server.connectString);
+    const file = join(testDirectory(), "members");
+    writeFileSync(file, "server.1=a:2888:3888\nsever.2=b:2888:3888\nversion=1");
+    expect(await heard.outputOf(`reconfig -file "${file}"`)).toContain("line 2: sever.2 is not server.N");
+  });
+
+  it("cp restores data that has the character U+FFFD itself", async () => {
+    await using heard = openShell(server.connectString);
+    const file = join(testDirectory(), "tree.json");
+    await heard.outputOf("create /odd", "set -b /odd 77+9", `cp /odd "${file}"`, "delete /odd", `cp "${file}" /odd`);
+    expect(await heard.outputOf("get -b /odd", "delete /odd")).toBe("77+9\n");
+  });
+
+  it("an invalid quota fails", async () => {
+    await using heard = openShell(server.connectString);
+    await heard.outputOf("setquota -B 10k /app");
+    expect(heard.shell.exitCode).toBe(1);
+  });
+
   it("an unknown command exits with 127, and a terminal gets the nearest command's name", async () => {
     await using person = openShell(server.connectString, {}, true);
     expect(await person.outputOf("getacl /")).toContain("Did you mean `getAcl`?");
@@ -82,9 +146,19 @@ describe("a line", () => {
 
 it("every command has a summary, its own example, and help", async () => {
   await using heard = openShell(server.connectString);
-  for (const { name, summary, examples } of heard.shell.commands) {
+  for (const { name, summary, examples, options, argumentsMin = 0, argumentsMax = argumentsMin } of heard.shell
+    .commands) {
     expect(summary, name).not.toBe("");
     for (const example of Object.keys(examples)) expect(example.split(" ")[0]).toBe(name);
+    for (const example of Object.keys(examples)) {
+      const { words } = parseArguments(
+        options,
+        splitLine(example)
+          .slice(1)
+          .filter((word) => word !== "--json"),
+      );
+      expect(words.length, example).toBeLessThanOrEqual(argumentsMax);
+    }
     expect(await heard.outputOf(`help ${name}`)).toContain(summary);
   }
 });
