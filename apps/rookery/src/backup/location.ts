@@ -14,7 +14,7 @@ import {
 import { decodeText } from "@rookery/config/internal/text";
 import { Refusal } from "../stored-data/refusal.ts";
 
-const IS_BACKUP = /\.backup(\.\w+)*$/;
+export const IS_BACKUP = /\.backup(\.\w+)*$/;
 
 /** The encryption keys from the command line. */
 export interface Keys {

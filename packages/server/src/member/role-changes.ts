@@ -11,6 +11,7 @@ import type { InFlight } from "./clients/in-flight-writes.ts";
 import type { MemberContext } from "./context.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
+import type { ClusterIdentity } from "./membership/cluster-identity.ts";
 import type { Membership } from "./membership/membership.ts";
 import type { Replication } from "./replication/replication.ts";
 import type { AutoJoin } from "./roles/auto-join.ts";
@@ -33,6 +34,7 @@ export interface RoleChangeParts {
   readonly role: Role;
   readonly replication: Replication;
   readonly membership: Membership;
+  readonly identity: ClusterIdentity | undefined;
   readonly formats: Formats;
   readonly connections: Connections;
   readonly syncs: Syncs;
@@ -100,11 +102,13 @@ export class RoleChanges {
     this.parts.leaderless.onRole(state);
     if (state.canPropose && role.leading !== undefined) {
       role.leading.announcements.announce();
+      role.leading.leaseLength.logWhenDue();
       role.leading.resume();
     }
     this.parts.snapshots.onRole(state, changed && state.canServe);
     base.turn.end();
     if (!role.hasLeader) return;
+    base.isFilling = false;
     role.servesFromMs = Math.min(role.servesFromMs, base.turn.nowMs);
     this.markServing();
   }

@@ -8,9 +8,9 @@ import { encodePeerMessage, type Hello, type LeaderAddresses, type PeerMessage }
 import {
   type EnsembleGuard,
   NO_HANDLERS,
-  type Older,
   type PeerHandlers,
   type PeerNetwork,
+  type Replacement,
 } from "../ensemble/peer-network-interface.ts";
 import type { VoterState } from "../ensemble/tolerance.ts";
 import type { FailedAttempt } from "../ensemble/unreachable.ts";
@@ -112,7 +112,7 @@ export class PeerMesh implements PeerNetwork {
     }
   }
 
-  passOn(rival: Older): void {
+  passOn(rival: Replacement): void {
     const frame = encodePeerMessage({ type: "ping", rival });
     for (const { connections } of this.peers.all()) connections.control?.send(frame);
   }

@@ -31,9 +31,11 @@ export type Story<Result = void> = Generator<void, Result, void>;
 /** A server's settings. `lines` has the host of each server id. */
 export interface Settings
   extends Pick<EnsembleOptions, "sid" | "autocreate" | "clusterId">,
-    Partial<Pick<EnsembleOptions, "readOnly" | "localSessions" | "localSessionsUpgrading">> {
+    Partial<Pick<EnsembleOptions, "readOnly" | "electionTimeoutMs" | "localSessions" | "localSessionsUpgrading">> {
   readonly options?: Partial<ServerOptions>;
   readonly lines: ReadonlyMap<number, number>;
+  /** Whether the server reports its readiness to its peers, as a drain needs. Default: false. */
+  readonly reports?: boolean;
   /** Default: true. */
   readonly autoJoin?: boolean;
   /**
@@ -75,6 +77,7 @@ export class World implements Host {
     discarded: 0,
     actions: 0,
     restores: 0,
+    births: 0,
     remedies: 0,
     backups: 0,
   };
@@ -86,7 +89,7 @@ export class World implements Host {
   readonly invariants = new Map<string, () => string | false>();
   /** The newest refusal that each host has logged. */
   readonly refusals = new Map<number, string>();
-  /** The hosts whose ensemble has stopped for an older one. */
+  /** The hosts whose ensemble has stopped for its replacement. */
   readonly superseded = new Set<number>();
   /** Hosts whose address another host has got, while DNS still answers with it. */
   readonly reusedAddresses = new Map<number, number>();
@@ -106,6 +109,7 @@ export class World implements Host {
     seed: number,
     private readonly trace: ((line: string) => void) | undefined,
     plan: Partial<ProcessPlan> = {},
+    electionMsMax = ELECTION_MS,
   ) {
     const chance = stream(seed, "ensembles");
     this.chance = chance;
@@ -113,7 +117,7 @@ export class World implements Host {
     this.plan = { seed, disk, logEntriesKept: chance.one([0, 100_000]), limits: {}, bounds: {}, ...plan };
     const rates = { leastUs: 100, meanUs: chance.one([50, 3000]), breaking: 0 };
     this.links = new Network(this, seed, rates);
-    this.deadlines = new Deadlines(this, { electionMs: ELECTION_MS, tickMs: TICK_MS });
+    this.deadlines = new Deadlines(this, { electionMs: electionMsMax, tickMs: TICK_MS });
   }
 
   async run(story: Story): Promise<void> {
@@ -292,6 +296,7 @@ export class World implements Host {
       autoJoin = true,
       namespace,
       isPreviousRelease,
+      reports,
       options,
       ...settings
     } = this.settings.get(host) as Settings;
@@ -323,6 +328,7 @@ export class World implements Host {
       isFor: this.hasTls ? (other, name) => this.isFor(other, name) : undefined,
       rewrite: (message) => asSentBy(host, message, localCommits),
       isPreviousRelease: this.isPreviousRelease(host),
+      reports: this.settings.get(host)?.reports === true,
       onRefused: (reason) => {
         this.counts.refusals++;
         this.refusals.set(host, reason);
