@@ -19,7 +19,8 @@ export default defineConfig({
   target: "es2022",
   sourcemap: true,
   clean: true,
-  external: ["vitest"],
+  // Only the browser code of the SDK imports bowser. That code is dropped, but the file for its import would stay.
+  external: ["vitest", "bowser"],
   // Amazon's SDK is bundled, in files that only a bucket loads. Its packages depend on each other through ranges, so a
   // range or a pin of ours would still install releases that have dropped our oldest Node. These options select their
   // ES modules.
