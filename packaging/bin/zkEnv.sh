@@ -65,8 +65,11 @@ zoo_refuse() {
 # The scripts are sourced outside any function or condition. In a function, declare would make their variables local,
 # and in a condition, set -e would have no effect.
 zoo_directory=$ZOOCFGDIR
+# A script may change the working directory.
+[[ $zoo_directory == /* ]] || zoo_directory=$PWD/$zoo_directory
 # A rookery command that a script calls must not run that script again.
 export ZOOENVDIR=$zoo_directory
+unset ZOOSOURCEDDIR
 trap zoo_refuse EXIT
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   # As in ZooKeeper, zookeeper-env.sh may set ZOOCFG, and java.env finds the whole path there.
@@ -89,6 +92,8 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
 done
 trap - EXIT
 unset zoo_text ZOOENVDIR
+# The server's zoo.cfg may lie in another directory.
+export ZOOSOURCEDDIR=$zoo_directory
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 zoo_find_config
 : "${ZOO_LOG_DIR:=${ZOOBINDIR%/*}/logs}"

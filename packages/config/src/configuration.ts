@@ -91,10 +91,11 @@ function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETT
 
 /**
  * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and no
- * protection depends on it.
+ * protection depends on it. Without its `dataDir`, a server would serve an empty tree.
  */
 function isIgnorable({ key, near, source }: Problem, values: Values): boolean {
-  return source === "jvm" && values.strictConfig !== true && !isRemoved(key) && !isProtective(near ?? key);
+  const isVital = key === "dataDir" || isRemoved(key) || isProtective(near ?? key);
+  return source === "jvm" && values.strictConfig !== true && !isVital;
 }
 
 function settleAll(sources: Sources, input: ConfigurationInput) {

@@ -4,10 +4,10 @@ import { configure } from "./configuration.ts";
 import { decodeText } from "./text/index.ts";
 
 /** The verdict on a directory from a file, a variable and a flag: `warning …`, `refused: …`, or the directory alone. */
-function classify(input: { file?: string; variable?: string; flag?: string }, ...holding: readonly string[]): string {
+function classify(input: Partial<Record<"file" | "variable" | "flag" | "jvm", string>>, ...holding: string[]): string {
   const outcome = configure({
     flags: input.flag === undefined ? {} : { dataDir: input.flag },
-    variables: input.variable === undefined ? {} : { ROOKERY_DATA_DIR: input.variable },
+    variables: { ROOKERY_DATA_DIR: input.variable, JVMFLAGS: input.jvm },
     file: input.file === undefined ? undefined : { path: "zoo.cfg", text: input.file },
     read: () => ({ text: undefined, missing: true, reason: "it does not exist" }),
     holdsData: (directory) => holding.some((path) => resolve(path) === directory),
@@ -39,12 +39,16 @@ describe("dataDir", () => {
     ['"/zk', "quotes are part"],
     ["/zk;", "remove the ;"],
     ["/zk # fast", "not a comment"],
-    ["/zk\t; fast", "a comment after a value"],
-    ["/zk /* fast */", "a comment after a value"],
+    ["/zk\t; fast", "not a comment"],
+    ["/zk /* fast */", "not a comment"],
     ["/zk clientPort=2182", "a line of its own"],
     ["=/zk", "with one ="],
     ["{{ directory }}/zk", "placeholder"],
     ["/z\u200bk", "invisible"],
+    ["\u202a/zk", "invisible"],
+    ["/zoo\u00adkeeper", "invisible"],
+    ["/zk\u3000\uff03 fast", "not a comment"],
+    ["/zk <!-- fast -->", "not a comment"],
     ["/caf\ufffd", "not UTF-8"],
   ])("the path %j is refused from every source, and in every setting", (typed, cause) => {
     for (const input of [{ file: `dataDir=${typed}` }, { variable: typed }, { flag: typed }])
@@ -69,6 +73,10 @@ describe("dataDir", () => {
     ["/data # the fast disk", "/data # the fast disk"],
     ["/data#fast", "/data"],
     ["/data (the fast disk)", "/data"],
+    ["/data(fast)", "/data"],
+    ["/data,/more", "/data"],
+    ["/data//fast", "/data"],
+    ["/data\uff03fast", "/data"],
     ["~/zk", "~/zk"],
     ['"/data"', '"/data"'],
     ["/data\u00a0", "/data\u00a0"],
@@ -76,6 +84,20 @@ describe("dataDir", () => {
     const verdict = classify({ file: `dataDir=${typed}` }, holder);
     expect(verdict).toMatch(/^refused: /);
     expect(verdict).toContain(`The data is in ${resolve(holder)}:`);
+  });
+
+  it("a remark after dataLogDir does not move the log to a new directory", () => {
+    expect(classify({ file: "dataLogDir=/log (fast)" }, "/log")).toContain(`The data is in ${resolve("/log")}:`);
+  });
+
+  it("a doubtful dataDir among JVM flags is refused, and not replaced by the default", () => {
+    expect(classify({ jvm: "-Dzookeeper.dataDir=/zk" }, "/zk")).not.toMatch(/^refused/);
+    expect(classify({ jvm: "-Dzookeeper.dataDir=~/zk" }, "~/zk")).toMatch(/^refused: .*~ is not expanded/);
+  });
+
+  it("a new dataDir is accepted beside or below one with data", () => {
+    for (const path of ["/data2", "/data-2", "/data.new", "/data_b", "/data/new", "/dataé", "/data@2"])
+      expect(classify({ file: `dataDir=${path}` }, "/data")).toBe(path);
   });
 
   it("a plain dataDir with data is used, whatever lies beside it", () => {
@@ -89,8 +111,14 @@ describe("dataDir", () => {
   });
 });
 
+it.each(["4lw.commands.whitelist=srvr ; not stat, wchp", "superUser=ann ! for now", "admin.hosts=a -- once b, c"])(
+  "the words of a comment do not become part of the protection %s",
+  (file) => expect(classify({ file })).toMatch(/^refused: .*not a comment/),
+);
+
 it.each([
   ["1\r\n\r\n# the first\n", undefined],
+  ["1\n1\n", undefined],
   ["1\n2\n", "must be the only line of its file"],
   ["1\0\n\0", "has bytes that are not UTF-8 text: save it as UTF-8"],
 ])("a myid of %j is used whole, or refused", (text, message) => {

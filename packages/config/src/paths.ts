@@ -7,12 +7,14 @@ import { type Assignment, type ConfigurationInput, type Finding, problem, redact
 import type { Selection } from "./selection.ts";
 import { SETTINGS } from "./settings.ts";
 import { likelyMistakeIn } from "./text/as-typed.ts";
+import { jaasFilePath } from "./text/jvm-flags.ts";
 
 export function* checkPaths({ holdsData = () => false }: ConfigurationInput, chosen: Selection): Generator<Finding> {
   for (const [key, given] of chosen.origins) {
-    if (!["file", "folder"].includes(SETTINGS[key].placeholder)) continue;
+    const { placeholder } = SETTINGS[key];
+    if (placeholder !== "file" && placeholder !== "folder") continue;
     const mistake = mistakeIn(given);
-    const holder = key === "dataDir" ? candidatesOf(given).find(holdsData) : undefined;
+    const holder = placeholder === "folder" ? candidatesOf(given).find(holdsData) : undefined;
     const path = resolve(given.value);
     if (mistake === undefined && (holder === undefined || holder === path)) continue;
     const data = holder && `The data is in ${redacted(holder)}: name that directory, or move it to a plain path first`;
@@ -23,20 +25,18 @@ export function* checkPaths({ holdsData = () => false }: ConfigurationInput, cho
 
 /** Where an earlier start may have put the data: the path with its quotes, the path, and each part before a remark. */
 function candidatesOf({ value, quoted }: Assignment): string[] {
-  const parts = [...value.matchAll(/(?<=.)[\s#;]/g)].map(({ index }) => value.slice(0, index));
+  const parts = [...value.matchAll(/(?<=.)(?:[\s#\uff03;!,([]|\/[/*])/g)].map(({ index }) => value.slice(0, index));
   return [quoted ?? value, value, ...parts].map((path) => resolve(path));
 }
 
 function mistakeIn(given: Assignment): string | undefined {
-  const { key, value } = given;
+  const value = given.key === "java.security.auth.login.config" ? jaasFilePath(given.value) : given.value;
   const known = lostBackslash(given) ?? likelyMistakeIn(value);
   if (known !== undefined) return known;
-  if (/\s(;|!|--|\/\*)/.test(value)) return "a comment after a value is part of the value: move it to its own line";
-  // Java takes a second = before the path of a JAAS file.
-  if (/\s[\w.]+=/.test(value) || (value.startsWith("=") && key !== "java.security.auth.login.config"))
-    return "write each setting on a line of its own, with one =";
+  if (/\s[\w.]+=|^=/.test(value)) return "write each setting on a line of its own, with one =";
   if (/\{\{|^<.*>$/.test(value)) return "a template's placeholder was not filled in";
-  if (/[\p{Cc}\u200b\u2060\ufeff]/u.test(value)) return "remove its invisible characters";
+  // The two joiners belong to the spelling of some languages.
+  if (/(?!\u200c|\u200d)[\p{Cc}\p{Cf}]/u.test(value)) return "remove its invisible characters";
   return sep === "/" && /^([a-z]:|\.*\\)/i.test(value) ? "that is a path of Windows" : undefined;
 }
 

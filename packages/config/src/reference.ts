@@ -58,7 +58,7 @@ A setting can come from four sources, in this order of precedence:
 - An unknown key, variable or four-letter word causes a warning. \`--strict-config\` refuses it.
 - The name of a removed setting is always refused. The message says what replaces it.
 - Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A path with one of them is refused.
-- A \`dataDir\` without data is also refused if the same path with its quotes, or without its last words, has data. The message names that directory.
+- A \`dataDir\` or \`dataLogDir\` without data is also refused if the same path with its quotes, or without its last words, has data. The message names that directory.
 - Settings marked ◆ are Rookery's own.
 - Settings marked ▲ protect access, the audit trail or the durability of data. [A mistake in one](../docs/pages/security.md#invalid-settings) stops the start,
   whatever its source: an invalid value, a misspelt key, or a missing counterpart.

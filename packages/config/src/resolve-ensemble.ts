@@ -173,8 +173,9 @@ function* settleMyid(
     const [first = "", ...more] = file.text.split(/[\r\n]/);
     const given: Assignment = { key: "myid", ...cleanValue(first), place: path, source: "file" };
     if (isUndecoded(first)) yield problem(given, NOT_TEXT);
-    // ZooKeeper reads only the first line, and so misses an id that was appended.
-    else if (more.some((line) => /^\s*[^\s#]/.test(line))) yield problem(given, "must be the only line of its file");
+    // ZooKeeper reads only the first line, and so misses another id that was appended.
+    else if (more.some((line) => /^\s*[^\s#]/.test(line) && line.trim() !== first.trim()))
+      yield problem(given, "must be the only line of its file");
     else if (input === undefined) yield* chosen.offer("myid", given);
     else if (Number(given.value) !== myid) {
       const message = `contradicts ${JSON.stringify(given.value)} in ${path}: remove one of them`;

@@ -135,6 +135,15 @@ describe("the scripts beside zoo.cfg", () => {
     },
   );
 
+  it("the scripts that our zkEnv.sh has sourced are checked, also for a zoo.cfg in another directory", () => {
+    const elsewhere = (script: string) => {
+      const input = throughZkEnv(inputOf(script));
+      return { ...input, file: { path: input.at("../zoo.cfg"), text: "" } };
+    };
+    expect(started(elsewhere(SET))).toMatchObject({ values: { maxCnxns: 7 }, warnings: [] });
+    expect(() => started(elsewhere(`. /none\n${SET}`))).toThrow("has an error in line 1");
+  });
+
   it("a link to a missing script stops the start", () => {
     const input = inputOf(undefined);
     symlinkSync("none", input.at("java.env"));
@@ -158,7 +167,7 @@ describe("the scripts beside zoo.cfg", () => {
     expect(withoutBash().warnings).toEqual([]);
   });
 
-  it.each(["$ZOOCFGDIR/a+b", "=file://localhost$ZOOCFGDIR/a+b", "file:$ZOOCFGDIR/a%2Bb"])(
+  it.each(["$ZOOCFGDIR/a+b", "=file://localhost$ZOOCFGDIR/a+b", "file:$ZOOCFGDIR/a%2Bb", "file:$ZOOCFGDIR/%61%2Bb"])(
     "the JAAS file %s applies",
     (place) => {
       const jaas = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="hunter2"; };';

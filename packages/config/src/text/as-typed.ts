@@ -5,6 +5,8 @@
 
 /** Matches leading and trailing whitespace, including invisible characters from copy and paste. */
 const INVISIBLE = /^[\s\u200b-\u200f\u2060\ufeff]+|[\s\u200b-\u200f\u2060\ufeff]+$/g;
+/** Matches the start of a comment in the usual formats of configuration files, and captures its mark. */
+const COMMENT = /\s([#\uff03;!]|\/[/*]|(?:<!)?--)/;
 
 export function trimmed(text: string): string {
   return text.replace(INVISIBLE, "");
@@ -21,8 +23,9 @@ export function unquoted(text: string): string {
  * is odd.
  */
 export function likelyMistakeIn(value: string): string | undefined {
-  if (isCommented(value))
-    return "a # after a value is part of the value, not a comment: move the comment to its own line";
+  const [, mark] = COMMENT.exec(value) ?? [];
+  if (mark !== undefined)
+    return `a ${mark} after a value is part of the value, not a comment: move the comment to its own line`;
   if (/["“”„]|^['‘’]|['‘’]$/.test(value)) return "quotes are part of the value here: remove them";
   if (/\$[\w{(]|%\w+%|`/.test(value)) return "environment variables are not expanded here";
   if (/^~/.test(value)) return "~ is not expanded here";
@@ -31,5 +34,5 @@ export function likelyMistakeIn(value: string): string | undefined {
 }
 
 export function isCommented(value: string): boolean {
-  return /\s(#|\/\/)/.test(value);
+  return COMMENT.test(value);
 }

@@ -23,7 +23,7 @@ export interface Evaluation {
 export interface ScriptContext extends Evaluation {
   /** The path of zoo.cfg. */
   readonly configPath: string;
-  /** The absolute path of its directory. */
+  /** The absolute path of the directory with the scripts. */
   readonly directory: string;
   readonly read: ConfigurationInput["read"];
   /** The environment variables with which a shell begins. */
@@ -34,8 +34,14 @@ export interface ScriptContext extends Evaluation {
   readonly runsAsOwner: boolean;
 }
 
-export function contextOf(file: NamedFile, input: ConfigurationInput, evaluation: Evaluation): ScriptContext {
-  const directory = resolve(dirname(file.path));
+/** @param beside - The file beside which the scripts are. */
+export function contextOf(
+  file: NamedFile,
+  input: ConfigurationInput,
+  evaluation: Evaluation,
+  beside = file.path,
+): ScriptContext {
+  const directory = resolve(dirname(beside));
   const callerDirectory = input.variables.ZOOENVDIR;
   const isRoot = process.geteuid?.() === 0;
   return {
@@ -43,7 +49,7 @@ export function contextOf(file: NamedFile, input: ConfigurationInput, evaluation
     configPath: file.path,
     directory,
     read: input.read,
-    given: shellVariables(directory, basename(file.path), input.variables),
+    given: shellVariables(directory, basename(beside), input.variables),
     isCalledByScript: callerDirectory ? resolve(callerDirectory) === directory : false,
     // A server keeps its rights, because the owner may see fewer files, and a script would then silently lose flags.
     // A change of user would not guard a server anyway, since a script can name a module for it to load.
@@ -58,6 +64,8 @@ function shellVariables(directory: string, configName: string, variables: Variab
   const bin = variables.ZOOBINDIR || (existsSync(usualBin) ? usualBin : directory);
   const defaults = { ZOOCFGDIR: directory, ZOOCFG: configName, HOSTNAME: hostname() };
   const installation = { ZOOBINDIR: bin, ZOOBIN: bin, ZOOKEEPER_PREFIX: `${bin}/..` };
+  // A command that a script calls must not lead back to that script.
+  const marks = { ZOOENVDIR: directory, ZOOSOURCEDDIR: undefined };
   // JAVA_OPTS count only if Debian's script sets them.
-  return { ...defaults, ...variables, ...installation, ZOOENVDIR: directory, JAVA_OPTS: undefined };
+  return { ...defaults, ...variables, ...installation, ...marks, JAVA_OPTS: undefined };
 }
