@@ -2,6 +2,7 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { digestId } from "@rookery/client";
+import { isUndecoded, NOT_TEXT, textLines } from "@rookery/credentials/internal";
 import type { Command } from "commander";
 
 export function addDigest(program: Command, done: (code: number) => void): void {
@@ -16,6 +17,10 @@ export function addDigest(program: Command, done: (code: number) => void): void 
 }
 
 async function digest(credentials: string): Promise<number> {
+  if (isUndecoded(credentials)) {
+    process.stderr.write(`The input ${NOT_TEXT}.\n`);
+    return 2;
+  }
   if (!/^[^:]+:./s.test(credentials)) {
     process.stderr.write("It must be user:password, such as super:secret.\n");
     return 2;
@@ -27,16 +32,19 @@ async function digest(credentials: string): Promise<number> {
 /** Reads a line of standard input. What a person types is not shown. */
 async function readLine(): Promise<string> {
   const { stdin, stderr } = process;
-  const isTerminal = stdin.isTTY === true;
-  if (isTerminal) stderr.write("user:password: ");
+  if (stdin.isTTY !== true) {
+    for await (const line of textLines(stdin)) return line;
+    return "";
+  }
+  stderr.write("user:password: ");
   const silent = new Writable({ write: (_chunk, _encoding, next) => next() });
-  const lines = createInterface({ input: stdin, output: silent, terminal: isTerminal });
+  const lines = createInterface({ input: stdin, output: silent, terminal: true });
   try {
     for await (const line of lines) return line;
     return "";
   } finally {
     lines.close();
-    if (isTerminal) stderr.write("\n");
+    stderr.write("\n");
   }
 }
 

@@ -2,7 +2,7 @@
 import { isCoordinationError, READ_ACL } from "@rookery/client";
 import type { LimitsDocument } from "@rookery/server";
 import type { Command, Run } from "../command.ts";
-import { Failure } from "../failure.ts";
+import { Failure, RefusedLine } from "../failure.ts";
 
 /** How often a change is tried when it conflicts with a concurrent one. */
 const ATTEMPTS = 10;
@@ -45,6 +45,8 @@ function changeOf([verb, target, ...rest]: readonly string[]): Change | undefine
   if (verb === "remove" && target !== undefined)
     return { target, values: rest.length === 0 ? null : Object.fromEntries(rest.map((name) => [name, null])) };
   const pairs = rest.map((word) => word.split("="));
+  if (verb === "set" && new Set(pairs.map(([name]) => name)).size < new Set(rest).size)
+    throw new RefusedLine("A limit has two values: give it once");
   if (verb === "set" && target !== undefined && pairs.length > 0 && pairs.every(({ length }) => length === 2))
     return { target, values: Object.fromEntries(pairs) };
   throw new Failure(`limits ${limits.usage}`, {
