@@ -173,7 +173,8 @@ export class StateCommits {
       isReplaying: tree.applied.index < this.replayedIndex,
       isDiskShort: engine.wantsCommit === true || this.replication.logSpace.isShort,
     });
-    if (reason !== undefined || !this.isStored(0)) this.commitState();
+    const isFlagDue = this.commitAwaitingSpace === undefined && !this.isStored(0);
+    if (reason !== undefined || isFlagDue) this.commitState();
   }
 
   /** While entries wait for the commit under way, its share of the limits grows, and lets some of them through. */

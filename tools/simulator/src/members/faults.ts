@@ -192,8 +192,8 @@ export class Faults {
         return;
       }
       case "vouch":
-        // The manual's procedure: one disk at a time, while all other voters serve.
-        if (!this.isWitnessed()) return;
+        // The manual's procedure: one disk at a time, while all other voters serve and have their votes.
+        if (!this.isWitnessed() || this.canSpare(victim) === undefined) return;
         world.tally.damaged++;
         victim.renew();
         victim.vouched = true;
