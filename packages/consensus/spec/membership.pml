@@ -341,7 +341,7 @@ inline endChange(l) {
  * N2. Without a permit, the servers of the lines stay a majority. Nobody calls one that was removed, so they also stay members unless the loss of a
  * quorum excuses a second bootstrap.
  */
-#define KEEPS_LINES(servers) ((IS_MAJORITY(LINES, servers) || outgrowsLines) && (lossExcuses || ((servers) & LINES) == LINES))
+#define KEEPS_LINES(servers) ((permit || IS_MAJORITY(LINES, servers) || outgrowsLines) && (lossExcuses || ((servers) & LINES) == LINES))
 #define MAY_RESIZE(l, servers) (resizes < resizesMax && MAY_CHANGE(l) && servers != SERVERS_OF(TIP(l).voters) \
   && ((permit && !markers) || isOldRelease || KEEPS_LINES(servers)))
 inline resize(l, servers) {
