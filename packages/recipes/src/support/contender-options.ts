@@ -1,9 +1,10 @@
 /** Options that locks and elections share. */
 import { type Acl, type OptionRules, type Rule, rules } from "@rookery/client";
+import { processLabel } from "./process-label.ts";
 
 /** Options of a holder or contender and its znodes. */
 export interface ContenderOptions {
-  /** The name that this contender gives itself, for others to see. It is the znode's data. Default: empty. */
+  /** The name that this contender gives itself, for others to see. It is the znode's data. Default: `host:pid`. */
   readonly id?: string | undefined;
   /** The ACL of the znodes. Default: the client's. */
   readonly acl?: readonly Acl[] | undefined;
@@ -33,6 +34,6 @@ export const CONTENDER_RULES: OptionRules<ContenderOptions> = {
 };
 
 /** Fills in the defaults. */
-export function contenderOptions({ id = "", acl }: ContenderOptions): CheckedContender {
+export function contenderOptions({ id = processLabel(), acl }: ContenderOptions): CheckedContender {
   return { id, acl };
 }
