@@ -9,7 +9,13 @@ const COMMONJS_TYPES = '// @ts-ignore\nexport * from "./index.js";\n';
 
 export default defineConfig([
   // The builds run in parallel, so this one must not clean the other's files.
-  { entry: ["src/index.ts"], format: "esm", target: "es2022", sourcemap: true, clean: ["!**/*.{cjs,cts,txt}"] },
+  {
+    entry: ["src/index.ts", "src/internal.ts"],
+    format: "esm",
+    target: "es2022",
+    sourcemap: true,
+    clean: ["!**/*.{cjs,cts,txt}"],
+  },
   // For loaders whose `require` cannot load an ES module, such as Jest's. See ARCHITECTURE.md, "Module formats".
   {
     entry: ["src/index.ts"],

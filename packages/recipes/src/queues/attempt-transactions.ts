@@ -7,7 +7,6 @@
  * has taken over.
  */
 
-import { randomUUID } from "node:crypto";
 import { type CreateResult, isCoordinationError, type SessionId, type Stat, type Zxid } from "@rookery/client";
 import { pause } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, isInterruption, retryTransient, withGrace } from "../support/calls.ts";
@@ -15,10 +14,11 @@ import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { nextVersion } from "../support/versions.ts";
 import { encodeState, type JobState, NO_STATE, readState, type StoredState, statePath } from "./attempt-record.ts";
 import { idPathOf, isConflict, type QueueHost, type Write } from "./queue-context.ts";
+import { newRunId, runIdOf } from "./run-label.ts";
 
 /** Why a run has not begun. */
 export type Refusal =
-  | { readonly reason: "gone" | "locked" | "declined" }
+  | { readonly reason: "gone" | "locked" | "declined" | "queue-changed" }
   | { readonly reason: "backoff"; readonly notBeforeMs: number };
 
 /** What is known of an item's znodes. */
@@ -42,8 +42,9 @@ export class Run {
   crashes = 0;
   /** Whether {@link begin} has failed without learning if it took the lock. */
   isInDoubt = false;
+  readonly id = newRunId();
   private readonly host: QueueHost;
-  private readonly id = randomUUID();
+  private readonly queueVersion: number;
   /** Undefined if the znodes must be read before the next step. */
   private view: View | undefined;
   /**
@@ -52,7 +53,9 @@ export class Run {
    */
   private maySetState = true;
 
-  constructor(host: QueueHost, name: string) {
+  /** @param queueVersion - The version at which the queue was seen not to be paused. */
+  constructor(host: QueueHost, name: string, queueVersion: number) {
+    this.queueVersion = queueVersion;
     this.host = host;
     this.name = name;
     this.itemPath = `${host.path}/${name}`;
@@ -85,6 +88,7 @@ export class Run {
         if (this.noteForbiddenSet(error)) continue;
         if (isConflict(error)) {
           if (error.index === 0) return { reason: "gone" };
+          if (error.path === this.host.path) return { reason: "queue-changed" };
           if (error.index === 1 && error.code === "NODE_EXISTS") return { reason: "locked" };
           if (error.index === 1) await this.ensureLocks(signal);
           continue;
@@ -100,9 +104,13 @@ export class Run {
     this.view = undefined;
   }
 
-  /** Ends the run and leaves the item in the queue. With `notBeforeMs`, no consumer begins it before then. */
-  async release(notBeforeMs = 0): Promise<void> {
-    await this.step((view) => this.releasing(view, notBeforeMs));
+  /**
+   * Ends the run and leaves the item in the queue. With `notBeforeMs`, no consumer begins it before then.
+   *
+   * @param error - Why the run has failed, if it has.
+   */
+  async release(notBeforeMs = 0, error?: string): Promise<void> {
+    await this.step((view) => this.releasing(view, notBeforeMs, error));
   }
 
   /** Gives the lock up, and leaves the run listed. It then counts as a crash. */
@@ -132,9 +140,11 @@ export class Run {
 
   private async lock(state: StoredState | undefined, signal: AbortSignal): Promise<void> {
     const { client, acl } = this.host;
-    const next = { runs: [...(state?.runs ?? []), this.id], notBeforeMs: 0 };
+    const next = { runs: [...(state?.runs ?? []), this.id], notBeforeMs: 0, error: state?.error };
     const locking = this.transaction().check(this.itemPath).create(this.lockPath, this.id, { mode: "ephemeral", acl });
     const all = this.writeState(locking, state, next);
+    // mutation: job-pause-checked
+    all.check(this.host.path, { version: this.queueVersion });
     const { stat } = (await withGrace(client, signal, (late) => all.commit({ signal: late })))[1] as CreateResult;
     this.token = stat.czxid;
     this.session = stat.ephemeralOwner;
@@ -153,14 +163,15 @@ export class Run {
     return hasBegun;
   }
 
-  private releasing({ lock, state, hasItem }: View, notBeforeMs: number): AnyTransaction | undefined {
+  private releasing({ lock, state, hasItem }: View, notBeforeMs: number, error?: string): AnyTransaction | undefined {
     const isListed = state?.runs.includes(this.id) === true;
     if (lock !== "ours" && !isListed && (hasItem || state === undefined)) return undefined;
     const next = {
       runs: state?.runs.filter((id) => id !== this.id) ?? [],
       notBeforeMs: Math.max(state?.notBeforeMs ?? 0, lock === "other" ? 0 : notBeforeMs),
+      error: error ?? state?.error,
     };
-    const isNeeded = hasItem && (next.runs.length > 0 || next.notBeforeMs > 0);
+    const isNeeded = hasItem && (next.runs.length > 0 || next.notBeforeMs > 0 || next.error !== undefined);
     const all = this.writeState(this.transaction(), state, isNeeded ? next : undefined);
     return lock === "ours" ? all.delete(this.lockPath) : all;
   }
@@ -218,7 +229,7 @@ export class Run {
       const found = await ifExists(this.host.client.get(this.lockPath, { expectedCodes }));
       if (found === undefined) return "free";
       // Somebody may have overwritten the id.
-      if (found.data.toString() !== this.id && found.stat.czxid !== this.token) return "other";
+      if (runIdOf(found.data) !== this.id && found.stat.czxid !== this.token) return "other";
       this.token = found.stat.czxid;
       this.session = found.stat.ephemeralOwner;
       return "ours";

@@ -69,6 +69,10 @@ export class Backlog {
     if (entry !== undefined) entry.notBeforeMs = notBeforeMs;
   }
 
+  forgetBackoffs(): void {
+    for (const entry of this.entries) entry.notBeforeMs = 0;
+  }
+
   pause(name: string, endMs: number): void {
     const entry = this.byName.get(name);
     if (entry !== undefined) entry.pauseEndMs = endMs;

@@ -30,6 +30,7 @@ import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { problemsTo } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
 import { afterEarlierCalls, isRunning, readInOrder, runSerially } from "../support/run-serially.ts";
+import { isStop } from "../support/stopping.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import type { ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
@@ -39,7 +40,7 @@ import { DeadLetters } from "./dead-letters.ts";
 import { ItemInDoubtError } from "./item-in-doubt.ts";
 import { isItem, type Layout } from "./layout.ts";
 import { OFFER_RULES, offerOptions } from "./offer-options.ts";
-import { commitOnce, type QueueHost, type Write } from "./queue-context.ts";
+import { commitOnce, type QueueHost, queuePaths, type Write } from "./queue-context.ts";
 import { Taker } from "./taker.ts";
 
 export interface QueueOptions<T> {
@@ -126,7 +127,7 @@ export abstract class BaseQueue<T> {
   constructor(client: Client, path: string, layout: Layout, options: QueueOptions<T>) {
     checkRecipe(new.target.name, client, path, options, QUEUE_RULES, OWN_PATH);
     const { codec = bytesCodec as unknown as Codec<T>, maxItems = Number.POSITIVE_INFINITY, acl } = options;
-    const { locksPath = `${path}-locks`, failedPath = `${path}-failed` } = options;
+    const { locksPath, failedPath } = queuePaths(path, options);
     if (locksPath === path || failedPath === path)
       throw badArgument("locksPath and failedPath must differ from the path of the queue.", path);
     this.client = client;
@@ -210,7 +211,7 @@ export abstract class BaseQueue<T> {
   }
 
   /**
-   * Takes one item after another. The iterator throws `ABORTED` when the signal is aborted. Leaving the loop ends it,
+   * Takes one item after another. The iterator is done when the signal is aborted. Leaving the loop ends it,
    * too. If a server refuses a request, as with a full disk, it reports a `problem` and tries again. It
    * throws an {@link ItemInDoubtError}, so that the loop's owner gets the item.
    */
@@ -220,7 +221,11 @@ export abstract class BaseQueue<T> {
     const recovery = new Recovery(this.client, problemsTo(this.events, `taking from ${this.path} tries again`));
     const isRepeated = (error: unknown) => isRefusal(error) && !(error instanceof ItemInDoubtError);
     const take = (limits: AbortSignal) => recovery.run(limits, () => this.take({ signal }), isRepeated);
-    for (;;) yield await limit(`taking from ${this.path}`, { signal }, take);
+    try {
+      for (;;) yield await limit(`taking from ${this.path}`, { signal }, take);
+    } catch (error) {
+      if (!isStop(error, signal)) throw error;
+    }
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
@@ -238,10 +243,11 @@ export abstract class BaseQueue<T> {
    * up no attempt. A run that never reports its end, or loses its lock after blocking the event loop, is a crash, and
    * `crashesMax` limits those.
    *
-   * Resolves when `signal` has been aborted and all handlers have ended. The items that they finished are deleted. If
-   * the servers do not answer for 3 seconds, that goes on in the background, and what is left of it at the end of the
-   * session is handled again. Before the end, `consume` goes on through broken connections and expired sessions. If a
-   * server refuses a request, as with a full disk, it reports a `problem` and tries again after a backoff.
+   * Resolves when `signal` has been aborted and all handlers have ended, or `graceMs` has passed. The items that they
+   * finished are deleted. If the servers do not answer for 3 seconds, that goes on in the background, and what is left
+   * of it at the end of the session is handled again. Before the end, `consume` goes on through broken connections and
+   * expired sessions. If a server refuses a request, as with a full disk, it reports a `problem` and tries again after
+   * a backoff.
    *
    * @throws CoordinationError `CLOSED` if the client is closed; `NO_AUTH` … if the queue cannot be read at the start.
    *   What `onFailure` or `concurrency` throws.

@@ -3,15 +3,17 @@ import { checkOptions, type OptionRules, rules, type Zxid } from "@rookery/clien
 import { INFINITY, POSITIVE_INTEGER, SIGNAL_RULES } from "../support/checks.ts";
 import { LOSS_POLICY } from "../support/contender-options.ts";
 import type { ProblemEvents } from "../support/recovery.ts";
+import { TIMER_MS_MAX } from "../support/waiting.ts";
 
 /** What a handler can know of the item that it works on. */
 export interface ItemContext {
   /** The path of the item's znode. */
   readonly path: string;
   /**
-   * Aborted when the lock is lost, as the signal of a `Lease` is, or with `TIMEOUT` when `jobTimeoutMs` has passed.
-   * From then on, another consumer may work on the same item. If the handler finishes in spite of a lost lock, the item
-   * is deleted unless another consumer has begun.
+   * Aborted when the lock is lost, as the signal of a `Lease` is, or with `TIMEOUT` when `jobTimeoutMs` has passed, or
+   * with `ABORTED` when `graceMs` has passed or an operator interrupts the run. From then on, another consumer may work
+   * on the same item. If the handler finishes in spite of a lost lock, the item is deleted unless another consumer has
+   * begun.
    */
   readonly signal: AbortSignal;
   /** A fencing token: the zxid that created the lock. A consumer that gets the same item later has a higher one. */
@@ -24,6 +26,11 @@ export interface ItemContext {
   readonly attempt: number;
   /** The job's id in a {@link JobQueue}, if it has one. */
   readonly jobId?: string;
+  /**
+   * For a job of a schedule: the time for which it was scheduled, in milliseconds since 1970. It is the same in every
+   * run of that job, so it is the key for an idempotent handler. If ticks were missed, it is the first of them.
+   */
+  readonly tickMs?: number;
 }
 
 export type Handler<T> = (item: T, context: ItemContext) => Promise<unknown> | unknown;
@@ -48,6 +55,12 @@ export type FailureDecision = "retry" | "fail" | "requeue" | "release" | "delete
 export interface ConsumeOptions<T = unknown> {
   /** Aborting it ends `consume`: no further item is begun. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * The grace period: how long running handlers may go on once `consume` is to end, in milliseconds. After that their
+   * `context.signal` is aborted, and they get one more second to end. Their items then go back to the queue, which uses
+   * up no attempt, and `consume` resolves. Default: no limit.
+   */
+  readonly graceMs?: number | undefined;
   /**
    * How many items are handled at a time, a positive integer. With the default of 1 the items are handled in order. A
    * function can change the number while `consume` runs. It is called before each item, and each second while all slots
@@ -96,7 +109,7 @@ export interface ConsumeOptions<T = unknown> {
 }
 
 /** The item that an event is about. */
-export type JobEvent = Pick<ItemContext, "path" | "attempt" | "jobId">;
+export type JobEvent = Pick<ItemContext, "path" | "attempt" | "jobId" | "tickMs">;
 
 /**
  * What the consumers of one queue object report. Each `started` is followed by `completed`, `failed` or `interrupted`,
@@ -109,7 +122,7 @@ export interface QueueEvents extends ProblemEvents {
   completed: [event: JobEvent & { readonly durationMs: number }];
   /** The handler has thrown or timed out, and the decision has been carried out. */
   failed: [event: JobEvent & { readonly error: unknown; readonly decision: FailureDecision }];
-  /** The run has lost its lock, or ended with the `signal` of `consume`. No attempt is counted. */
+  /** The run has lost its lock, was interrupted by an operator, or ended with `consume`. No attempt is counted. */
   interrupted: [event: JobEvent & { readonly error: unknown }];
   /** The item has moved to `failedPath`, after failures or after crashes. */
   deadLettered: [event: JobEvent & { readonly error: unknown; readonly deadLetterPath: string }];
@@ -120,6 +133,7 @@ export const RUNS_MAX = 100;
 
 const CONSUME_RULES: OptionRules<ConsumeOptions> = {
   ...SIGNAL_RULES,
+  graceMs: rules.either(rules.number(0, TIMER_MS_MAX), INFINITY),
   concurrency: rules.either(POSITIVE_INTEGER, rules.function),
   attemptsMax: rules.either(POSITIVE_INTEGER, INFINITY),
   crashesMax: rules.either(rules.integer(1, RUNS_MAX), INFINITY),
@@ -142,9 +156,9 @@ export interface ConsumeSettings<T> extends ConsumeOptions<T> {
 /** @throws CoordinationError `BAD_ARGUMENTS` */
 export function consumeSettings<T>(given: ConsumeOptions<T>): ConsumeSettings<T> {
   checkOptions("consume", given, CONSUME_RULES);
-  const { signal, jobTimeoutMs, onFailure, concurrency = 1 } = given;
+  const { signal, graceMs, jobTimeoutMs, onFailure, concurrency = 1 } = given;
   const { attemptsMax = Number.POSITIVE_INFINITY, crashesMax = 5 } = given;
   const { failurePauseMs = 1000, failurePauseMsMax = 300_000 } = given;
   const limits = { attemptsMax, crashesMax, jobTimeoutMs, failurePauseMs, failurePauseMsMax };
-  return { signal, concurrency, onFailure, ...limits };
+  return { signal, graceMs, concurrency, onFailure, ...limits };
 }

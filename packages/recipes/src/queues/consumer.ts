@@ -76,6 +76,10 @@ export class Consumer<T> implements Worker<T> {
       if (!this.stop.aborted) this.fail(error);
     };
     client.events.on("state", onState);
+    let grace: NodeJS.Timeout | undefined;
+    onAbort(this.stop, () => {
+      grace = this.beginGrace();
+    });
     try {
       await Promise.all([this.dispatch().catch(onError), background?.(this.stop).catch(onError)]);
       this.backlog.close();
@@ -83,6 +87,7 @@ export class Consumer<T> implements Worker<T> {
       const settled = Promise.all(this.running.values());
       await awaitCleanUp(client, `consuming ${path}`, undefined, settled, handled);
     } finally {
+      clearTimeout(grace);
       client.events.off("state", onState);
       if (signal !== undefined) offAbort(signal, stop);
     }
@@ -115,6 +120,15 @@ export class Consumer<T> implements Worker<T> {
     return new Recovery(this.host.client, this.report, { isStarted: true }).run(undefined, step, when);
   }
 
+  private beginGrace(): NodeJS.Timeout | undefined {
+    const { graceMs = Number.POSITIVE_INFINITY } = this.settings;
+    // mutation: job-grace
+    if (graceMs === Number.POSITIVE_INFINITY) return undefined;
+    return setTimeout(() => {
+      for (const job of this.handling.keys()) job.interrupt(`the grace period of ${graceMs} ms is over`);
+    }, graceMs);
+  }
+
   /** Reports an error of an item, and leaves that item alone for a backoff, so that the others go on. */
   private skip(name: string, error: unknown): void {
     const { client, events, path } = this.host;
@@ -141,7 +155,7 @@ export class Consumer<T> implements Worker<T> {
     const name = await this.backlog.next((each) => this.running.has(each), this.stop);
     if (name === undefined) return;
     try {
-      await this.begin(new Run(this.host, name));
+      await this.begin(new Run(this.host, name, this.backlog.flag.version));
     } catch (error) {
       if (!isItemError(this.host, name, error)) throw error;
       this.skip(name, error);
@@ -190,6 +204,7 @@ export class Consumer<T> implements Worker<T> {
   private async onRefusal(name: string, refusal: Refusal): Promise<void> {
     const { backlog } = this;
     if (refusal.reason === "gone") backlog.items.delete(name);
+    else if (refusal.reason === "queue-changed") backlog.invalidateFlag();
     else if (refusal.reason === "backoff") backlog.items.postpone(name, refusal.notBeforeMs);
     else if (backlog.isLocked(name)) return;
     else if (refusal.reason === "locked") backlog.items.postpone(name, Date.now() + LOCKED_PAUSE_MS);

@@ -15,6 +15,19 @@ export interface QueueCounts {
   readonly failed: number;
 }
 
+/** The state of an item that is in its queue. */
+export function liveState(
+  layout: Layout,
+  name: string,
+  isLocked: boolean,
+  hasState: boolean,
+  nowMs: number,
+): Exclude<keyof QueueCounts, "failed"> {
+  if (isLocked) return "active";
+  if (hasState) return "retrying";
+  return (layout.due?.(name) ?? 0) > nowMs ? "delayed" : "waiting";
+}
+
 /** @param lockChildren - The children of the queue's `locksPath`. */
 export function countItems(
   layout: Layout,
@@ -25,11 +38,6 @@ export function countItems(
   const locked = new Set(lockChildren);
   const withState = new Set(lockChildren.map(itemOfState));
   const counts = { waiting: 0, delayed: 0, active: 0, retrying: 0 };
-  for (const name of items) {
-    if (locked.has(name)) counts.active++;
-    else if (withState.has(name)) counts.retrying++;
-    else if ((layout.due?.(name) ?? 0) > nowMs) counts.delayed++;
-    else counts.waiting++;
-  }
+  for (const name of items) counts[liveState(layout, name, locked.has(name), withState.has(name), nowMs)]++;
   return counts;
 }

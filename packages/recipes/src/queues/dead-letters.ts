@@ -8,7 +8,7 @@ import { syncResult } from "../support/checks.ts";
 import { childrenAfter } from "../support/children.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
 import { type FailedItem, originalName, REASON, readReason } from "./dead-letter-format.ts";
-import { prefixOf } from "./layout.ts";
+import { addDiscard, addReturn, stepsOf } from "./item-writes.ts";
 import { commitOnce, idPathOf, isConflict, type QueueHost, type Write } from "./queue-context.ts";
 
 export type Selection<T> = ((failure: FailedItem<T>) => boolean) | undefined;
@@ -99,14 +99,10 @@ export class DeadLetters<T> {
   }
 
   private writeOf(change: "restore" | "delete", { failure, name, data, hasReason }: DeadLetter<T>): Write {
-    const { path, acl } = this.host;
-    const idPath = idPathOf(this.host, name);
-    return (transaction) => {
-      const deleted = (hasReason ? transaction.delete(`${failure.path}/${REASON}`) : transaction).delete(failure.path);
-      if (change === "delete") return deleted;
-      const reserved = idPath === undefined ? deleted : deleted.create(idPath, undefined, { acl });
-      return reserved.create(`${path}/${prefixOf(name)}`, data, { sequential: true, acl });
-    };
+    return stepsOf((steps) => {
+      addDiscard(steps, failure.path, hasReason);
+      if (change === "restore") addReturn(steps, this.host, name, data, idPathOf(this.host, name));
+    });
   }
 
   private async *batches(after: string, size: number, signal: AbortSignal): AsyncGenerator<DeadLetter<T>[]> {
@@ -129,18 +125,19 @@ export class DeadLetters<T> {
     const { data, stat } = found;
     const name = originalName(letterName) as string;
     const jobId = layout.jobId?.(name);
-    const failure = { path, item: this.decoded(data), ...readReason(reason?.data), failedMs: stat.ctimeMs };
+    const failure = { path, item: decodedItem(this.host, data), ...readReason(reason?.data), failedMs: stat.ctimeMs };
     const withId = jobId === undefined ? failure : { ...failure, jobId };
     return { failure: withId, name, data, hasReason: reason !== undefined, czxid: stat.czxid };
   }
+}
 
-  private decoded(data: Buffer): T | undefined {
-    try {
-      const [payload] = this.host.layout.unframe(data);
-      // The program may change what it gets, and `restore` writes the data back.
-      return payload && this.host.codec.decode(ownBytes(payload));
-    } catch {
-      return undefined;
-    }
+/** Undefined if the codec cannot read the item. */
+export function decodedItem<T>({ layout, codec }: QueueHost<T>, data: Buffer): T | undefined {
+  try {
+    const [payload] = layout.unframe(data);
+    // The program may change what it gets, and `restore` writes the data back.
+    return payload && codec.decode(ownBytes(payload));
+  } catch {
+    return undefined;
   }
 }

@@ -1,5 +1,6 @@
 /** A queue for background jobs: priorities, delays, deduplication by id, and repeating schedules. */
 
+import { randomUUID } from "node:crypto";
 import { type Client, checkArgument, type OptionRules, type Rule, rules } from "@rookery/client";
 import { ifExists, upToDate } from "../support/calls.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
@@ -7,10 +8,24 @@ import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.t
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
 import type { ConsumeOptions, Handler } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
+import { decodedItem } from "./dead-letters.ts";
 import { DELAY_RULES, dueMsOf } from "./delay-options.ts";
+import { addReservation, stepsOf } from "./item-writes.ts";
+import { removeJob, retryJob, setPaused } from "./job-control.ts";
+import { infoOf, type JobInfo, pathOf, visible } from "./job-info.ts";
+import {
+  findJob,
+  isQueuePaused,
+  type JobPage,
+  type JobSelection,
+  listJobs,
+  orHidden,
+  SELECTION_RULES,
+} from "./job-lookup.ts";
 import { JOBS, jobIdPath, jobPrefix, PRIORITY_DEFAULT, PRIORITY_MAX } from "./layout.ts";
 import { offerOptions } from "./offer-options.ts";
-import { commitOnce, isConflict, type Write } from "./queue-context.ts";
+import { commitOnce, ensureQueue, isConflict, type Write } from "./queue-context.ts";
+import { clientStore } from "./queue-store.ts";
 import { firstTime } from "./recurrence.ts";
 import { type Schedule, Schedules } from "./schedules.ts";
 
@@ -26,6 +41,23 @@ export interface JobOptions extends WaitOptions {
   readonly delayMs?: number | undefined;
   /** The job runs at this time at the earliest: a date, or milliseconds since 1970. */
   readonly notBefore?: Date | number | undefined;
+  /** Makes `add` resolve with the job's id instead of true. Without a `jobId`, the job gets a random one. */
+  readonly returnId?: boolean | undefined;
+}
+
+export interface ListJobsOptions extends JobSelection, WaitOptions {}
+
+export interface ForceOptions extends WaitOptions {
+  /**
+   * Also acts on a job that is running. Its worker aborts the handler's signal, waits for the handler for up to a
+   * second, and gives the job up. The call fails with `TIMEOUT` if that has not happened after ten seconds.
+   */
+  readonly force?: boolean | undefined;
+}
+
+export interface JobDetails<T> extends JobInfo {
+  /** Undefined if the item cannot be read or decoded. */
+  readonly item: T | undefined;
 }
 
 /**
@@ -52,13 +84,21 @@ const ID: Rule = {
   allows: (value) =>
     typeof value === "string" && value.length > 0 && value.length <= ID_LENGTH_MAX && !/\p{Surrogate}/u.test(value),
 };
+/** A name or a path may be longer than a `jobId`. */
+const REFERENCE: Rule = {
+  must: "the id or the path of a job",
+  allows: (value) => typeof value === "string" && value.length > 0 && !/\p{Surrogate}/u.test(value),
+};
+const LIST_RULES: OptionRules<ListJobsOptions> = { ...WAIT_RULES, ...SELECTION_RULES };
+const FORCE_RULES: OptionRules<ForceOptions> = { ...WAIT_RULES, force: rules.boolean };
 const COMMON_RULES = { ...WAIT_RULES, jobId: ID, priority: rules.integer(0, PRIORITY_MAX) };
-const JOB_RULES: OptionRules<JobOptions> = { ...COMMON_RULES, ...DELAY_RULES };
+const JOB_RULES: OptionRules<JobOptions> = { ...COMMON_RULES, ...DELAY_RULES, returnId: rules.boolean };
 const NO_DELAY = rules.unsupported("The jobs of a schedule are due at its times.");
 const SCHEDULE_RULES: OptionRules<ScheduleOptions & JobOptions> = {
   ...COMMON_RULES,
   delayMs: NO_DELAY,
   notBefore: NO_DELAY,
+  returnId: rules.unsupported("Its jobs are added later. Give them a jobId."),
   everyMs: rules.integer(1),
   cron: rules.string,
   timeZone: rules.string,
@@ -86,16 +126,22 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
     this.timetable = new Schedules(this.host);
   }
 
+  /** Adds a job, and resolves with its id. Resolves with false if a job with the same `jobId` waits or runs. */
+  add(item: Putable<T>, options: JobOptions & { readonly returnId: true }): Promise<string | false>;
   /** Adds a job, once even if replies are lost. Resolves with false if a job with the same `jobId` waits or runs. */
-  async add(item: Putable<T>, options: JobOptions = {}): Promise<boolean> {
-    const { jobId, priority = PRIORITY_DEFAULT } = offerOptions("JobQueue.add", options, JOB_RULES);
-    const prefix = jobPrefix(priority, dueMsOf(options, this.path) ?? 0, jobId);
+  add(item: Putable<T>, options?: JobOptions & { readonly returnId?: false | undefined }): Promise<boolean>;
+  add(item: Putable<T>, options?: JobOptions): Promise<string | boolean>;
+  async add(item: Putable<T>, options: JobOptions = {}): Promise<string | boolean> {
+    const given = offerOptions("JobQueue.add", options, JOB_RULES);
+    const { returnId = false, jobId = returnId ? randomUUID() : undefined, priority = PRIORITY_DEFAULT } = given;
+    const prefix = jobPrefix(priority, { dueMs: dueMsOf(options, this.path) ?? 0 }, jobId);
     const idPath = jobId === undefined ? undefined : jobIdPath(this.path, jobId);
-    const reserve: Write = (all) =>
-      idPath === undefined ? all : all.create(idPath, undefined, { acl: this.host.acl });
+    const reserve = stepsOf((steps) => {
+      if (idPath !== undefined) addReservation(steps, idPath, prefix, this.host.acl);
+    });
     try {
       await this.put(prefix, [item], options, JOB_RULES, reserve);
-      return true;
+      return returnId ? (jobId as string) : true;
     } catch (error) {
       if (isConflict(error) && error.code === "NODE_EXISTS" && error.path === idPath) return false;
       throw error;
@@ -112,28 +158,95 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
   }
 
   /**
-   * Removes the job with this id, unless it is running. Resolves with false if none was removed. This lists the queue.
-   * It also frees an id whose job was deleted with another tool.
+   * A page of jobs, in the order of their znodes' names. On Rookery its cost does not depend on the length of the
+   * queue. A job that keeps its state meanwhile is on exactly one page.
    */
-  remove(jobId: string, options?: WaitOptions): Promise<boolean> {
+  list(options: ListJobsOptions = {}): Promise<JobPage> {
+    const read = (signal: AbortSignal) =>
+      this.readInOrder(signal, () => listJobs(clientStore(this.host, signal), options));
+    return limit(about(this.client, "listing", this.path), options, read, LIST_RULES);
+  }
+
+  /**
+   * The job with this id or path, or else the last dead letter with this id. Undefined if there is none, as after the
+   * job is completed. Looking for a dead letter by its id reads the names of all dead letters.
+   */
+  get(id: string, options?: WaitOptions): Promise<JobDetails<T> | undefined> {
+    return limit(about(this.client, "looking into", this.path), options, (signal) => {
+      checkArgument("id", id, REFERENCE, this.path);
+      const store = clientStore(this.host, signal);
+      return this.readInOrder(signal, async () => {
+        const job = await findJob(store, id);
+        const znode = job && (await orHidden(store.get(pathOf(store, job))));
+        if (job === undefined || znode === undefined) return undefined;
+        const data = visible(znode)?.data;
+        return { ...infoOf(store, job, store.nowMs()), item: data && decodedItem(this.host, data) };
+      });
+    });
+  }
+
+  /**
+   * Runs a job again as soon as a worker is free: a dead letter goes back to the queue, and a backoff ends. Resolves
+   * with false if there is no such job, if it has not run yet or is running, or if another job has its id by now.
+   */
+  retry(id: string, options: ForceOptions = {}): Promise<boolean> {
+    const act = (signal: AbortSignal) => {
+      checkArgument("id", id, REFERENCE, this.path);
+      const store = clientStore(this.host, signal);
+      return this.inOrder(signal, async () => (await retryJob(store, id, options.force === true)) === "done");
+    };
+    return limit(about(this.client, "retrying in", this.path), options, act, FORCE_RULES);
+  }
+
+  /**
+   * Removes the job with this id or path, unless it is running. Resolves with false if none was removed. A dead letter
+   * has given its `jobId` up, so pass its path. This also frees an id whose job was deleted with another tool.
+   */
+  remove(id: string, options: ForceOptions = {}): Promise<boolean> {
     const { client, path, acl } = this.host;
-    return limit(about(client, "removing from", path), options, (signal) =>
+    const act = (signal: AbortSignal) =>
       this.inOrder(signal, async () => {
-        checkArgument("jobId", jobId, ID, path);
-        const idPath = jobIdPath(path, jobId);
+        checkArgument("id", id, REFERENCE, path);
+        const idPath = jobIdPath(path, id);
         const idsPath = idPath.slice(0, idPath.lastIndexOf("/"));
         for (;;) {
-          const [ids, id] = await upToDate(client, signal, () =>
+          const [ids, reserved] = await upToDate(client, signal, () =>
             Promise.all([client.exists(idsPath, { signal }), client.exists(idPath, { signal })]),
           );
-          if (ids === undefined || id === undefined) return false;
-          const name = (await this.names(signal)).find((each) => JOBS.jobId?.(each) === jobId);
-          if (name !== undefined) return this.taker.remove(name, signal);
+          const outcome = await removeJob(clientStore(this.host, signal), id, options.force === true);
+          if (outcome !== "missing" || ids === undefined || reserved === undefined) return outcome === "done";
           // The guard fails if the id may belong to a new job by now.
           const free: Write = (all) => addUnchanged(all, idsPath, creationsBelow(ids) ?? 0, acl).delete(idPath);
           await ifExists(commitOnce(this.host, free, signal));
         }
+      });
+    return limit(about(client, "removing from", path), options, act, FORCE_RULES);
+  }
+
+  /**
+   * Pauses the queue for all its consumers, until {@link resume}. Once this has resolved, no job is locked or taken.
+   * Running jobs go on, and jobs are still added, also by schedules.
+   *
+   * @throws CoordinationError `BAD_ARGUMENTS` if the queue's own znode holds data, since the flag is stored there.
+   */
+  pause(options?: WaitOptions): Promise<void> {
+    return limit(about(this.client, "pausing", this.path), options, (signal) =>
+      this.inOrder(signal, async () => {
+        await ensureQueue(this.host, signal);
+        await setPaused(clientStore(this.host, signal), true);
       }),
+    );
+  }
+
+  resume(options?: WaitOptions): Promise<void> {
+    return limit(about(this.client, "resuming", this.path), options, async (signal) => {
+      await this.inOrder(signal, () => setPaused(clientStore(this.host, signal), false));
+    });
+  }
+
+  isPaused(options?: WaitOptions): Promise<boolean> {
+    return limit(about(this.client, "looking into", this.path), options, (signal) =>
+      this.readInOrder(signal, () => isQueuePaused(clientStore(this.host, signal))),
     );
   }
 

@@ -16,7 +16,7 @@ import {
 import { detached } from "../support/async-context.ts";
 import { expectedCodes, ifExists, isInterruption, isOutage, retryTransient, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
-import { withCauses } from "../support/describe-error.ts";
+import { describeError, withCauses } from "../support/describe-error.ts";
 import { notify, problemsTo, warn } from "../support/notify.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { hasTemporaryCause } from "../support/recovery.ts";
@@ -29,6 +29,7 @@ import { failedName, REASON, reasonOf } from "./dead-letter-format.ts";
 import { StallDetector } from "./event-loop-stall-detector.ts";
 import { prefixOf } from "./layout.ts";
 import { isItemError, type QueueHost, type Write } from "./queue-context.ts";
+import { type Revocation, revocationOf } from "./run-label.ts";
 
 /** What a job needs of its consumer. */
 export interface Worker<T> {
@@ -66,6 +67,11 @@ export const SESSION_ENDS: ReadonlyMap<SessionState, CoordinationErrorCode> = ne
   ["closed", "CLOSED"],
 ] as const);
 
+/**
+ * How long an interrupted handler is awaited, in milliseconds. One that heeds its signal overlaps with no other run.
+ */
+const UNWIND_MS = 1000;
+
 export class Job<T> {
   private readonly worker: Worker<T>;
   private readonly host: QueueHost<T>;
@@ -73,6 +79,12 @@ export class Job<T> {
   /** The handler's signal. */
   private readonly abort = new AbortController();
   private timeout: CoordinationError | undefined;
+  /** Set when the run is to end although its lock is intact. */
+  private interruption: CoordinationError | undefined;
+  private revocation: Revocation | undefined;
+  private unwinding: NodeJS.Timeout | undefined;
+  /** Ends the wait for the handler or for `onFailure`. */
+  private giveUp: ((reason: unknown) => void) | undefined;
   private isHandling = true;
   private wasDisconnected = false;
   /** The last call that has set a watch on the lock. */
@@ -114,6 +126,7 @@ export class Job<T> {
       ending = () => (isStop || error === this.worker.stop.reason ? run.release() : Promise.reject(error));
     }
     this.isHandling = false;
+    clearTimeout(this.unwinding);
     unwatchTrust?.();
     return async () => {
       try {
@@ -136,6 +149,15 @@ export class Job<T> {
     if (ended !== undefined) this.lose(ended, state);
   }
 
+  /** Aborts the handler's signal, and ends the run soon even if the handler ignores that. */
+  interrupt(why: string): void {
+    if (!this.isHandling || this.interruption !== undefined) return;
+    const path = this.run.itemPath;
+    this.interruption = new CoordinationError("ABORTED", `${path} was interrupted: ${why}`, { path });
+    this.unwinding = setTimeout(() => this.giveUp?.(this.interruption), UNWIND_MS);
+    this.abort.abort(this.interruption);
+  }
+
   private async attempt(item: Item): Promise<FinishStep> {
     const { host, run } = this;
     const event = this.eventOf(item);
@@ -156,9 +178,11 @@ export class Job<T> {
       SessionTrust.of(host.client).checkClock();
       // mutation: job-interruption
       if (!this.isInterruption(error)) return this.decide(item, error, context);
-      const isCrash = this.abort.signal.aborted && stalls.stop();
+      const isCrash = this.abort.signal.aborted && this.abort.signal.reason !== this.interruption && stalls.stop();
+      const end = (): Promise<unknown> =>
+        this.revocation === "remove" ? run.remove() : isCrash ? run.abandon() : run.release();
       return async () => {
-        await this.worker.retryRefused(() => (isCrash ? run.abandon() : run.release()));
+        await this.worker.retryRefused(end);
         this.worker.onLockLost(run.name);
         notify(host.events, "interrupted", { ...event, error });
       };
@@ -181,6 +205,7 @@ export class Job<T> {
   /** Calls the handler, and waits until it ends or times out. */
   private async call(value: T, context: ItemContext): Promise<void> {
     const { handler, settings } = this.worker;
+    if (this.interruption !== undefined) throw this.interruption;
     const ms = typeof settings.jobTimeoutMs === "function" ? settings.jobTimeoutMs(value) : settings.jobTimeoutMs;
     let timer: NodeJS.Timeout | undefined;
     if (ms !== undefined) checkArgument("The result of jobTimeoutMs", ms, rules.timeoutMs);
@@ -192,6 +217,7 @@ export class Job<T> {
           reject(this.timeout);
           this.abort.abort(this.timeout);
         };
+        this.giveUp = reject;
         if (ms !== undefined) timer = setTimeout(onTime, ms);
         Promise.resolve(handler(value, context)).then(resolve, reject);
       });
@@ -221,9 +247,14 @@ export class Job<T> {
     const { onFailure, attemptsMax } = settings;
     let wanted: FailureDecision;
     try {
-      wanted = checkDecision((await onFailure?.(error, context)) ?? "retry");
+      const deciding = new Promise<FailureDecision | undefined>((resolve, reject) => {
+        this.giveUp = () => resolve("retry");
+        Promise.resolve(onFailure?.(error, context)).then(resolve, reject);
+      });
+      wanted = checkDecision((await deciding) ?? "retry");
     } catch (thrown) {
-      if (!hasTemporaryCause(thrown)) {
+      const isInterrupted = this.interruption !== undefined && withCauses(thrown).includes(this.interruption);
+      if (!hasTemporaryCause(thrown) && !isInterrupted) {
         this.worker.fail(thrown);
         return () => this.run.release();
       }
@@ -246,11 +277,11 @@ export class Job<T> {
     const pauseEndMs = Date.now() + this.worker.settings.failurePauseMs;
     switch (decision) {
       case "retry":
-        return this.retry(item);
+        return this.retry(item, error);
       case "fail":
         return this.deadLetter(item, error, item.version + 1);
       case "release":
-        return this.putBack(pauseEndMs);
+        return this.putBack(pauseEndMs, describeError(error));
       case "delete":
         return run.remove();
       case "requeue":
@@ -262,13 +293,13 @@ export class Job<T> {
   }
 
   /** Leaves the item to other consumers at once, and to this one later. */
-  private async putBack(notBeforeMs: number): Promise<void> {
-    await this.run.release();
+  private async putBack(notBeforeMs: number, error?: string): Promise<void> {
+    await this.run.release(0, error);
     this.worker.pause(this.run.name, notBeforeMs);
   }
 
-  /** Counts the attempt, and stores the end of the backoff. */
-  private async retry({ data, version }: Item): Promise<void> {
+  /** Counts the attempt, and stores the error and the end of the backoff. */
+  private async retry({ data, version }: Item, failure: unknown): Promise<void> {
     const { attemptsMax, failurePauseMs, failurePauseMsMax } = this.worker.settings;
     await retryTransient(this.worker.host.client, undefined, async () => {
       try {
@@ -281,7 +312,7 @@ export class Job<T> {
       }
     });
     const ms = Math.min(failurePauseMs * 2 ** Math.min(version, 30), failurePauseMsMax);
-    await this.run.release(Math.min(Math.ceil(Date.now() + ms), Number.MAX_SAFE_INTEGER));
+    await this.run.release(Math.min(Math.ceil(Date.now() + ms), Number.MAX_SAFE_INTEGER), describeError(failure));
   }
 
   private async giveUpOnCrashes(item: Item): Promise<void> {
@@ -316,7 +347,7 @@ export class Job<T> {
     } catch (failure) {
       if (!isCoordinationError(failure, "REQUEST_TOO_LARGE")) throw failure;
       warn(`${run.itemPath} stays in its queue, since it does not fit into one request`, failure);
-      return this.retry(item);
+      return this.retry(item, error);
     }
     if (isMoved) notify(events, "deadLettered", { ...this.eventOf(item), error, deadLetterPath: path });
   }
@@ -337,7 +368,21 @@ export class Job<T> {
     const readLock = () => this.host.client.exists(lockPath, { watch: this.onLockEvent, signal });
     const reading = retryTransient(this.worker.host.client, signal, readLock);
     this.watching = reading;
-    if ((await reading)?.czxid !== token) this.lose("NO_NODE", "it was deleted");
+    const lock = await reading;
+    if (lock?.czxid !== token) this.lose("NO_NODE", "it was deleted");
+    else if (lock.version !== 0) await this.obeyRevocation(signal);
+  }
+
+  private async obeyRevocation(signal: AbortSignal | undefined): Promise<void> {
+    const { client } = this.host;
+    const { lockPath, id } = this.run;
+    const read = () => ifExists(client.get(lockPath, { signal, expectedCodes }));
+    const found = await retryTransient(client, signal, read);
+    const revocation = found && revocationOf(found.data, id);
+    // mutation: job-revocation
+    if (revocation === undefined) return;
+    this.revocation = revocation;
+    this.interrupt(`an operator has asked to ${revocation} it`);
   }
 
   private readonly onLockEvent = (event: WatchEvent): void => {
@@ -364,7 +409,13 @@ export class Job<T> {
 
   private eventOf({ version }: Item): JobEvent {
     const jobId = this.host.layout.jobId?.(this.run.name);
-    return { path: this.run.itemPath, attempt: version + 1, ...(jobId !== undefined && { jobId }) };
+    const tickMs = this.host.layout.tick?.(this.run.name);
+    return {
+      path: this.run.itemPath,
+      attempt: version + 1,
+      ...(jobId !== undefined && { jobId }),
+      ...(tickMs !== undefined && { tickMs }),
+    };
   }
 }
 

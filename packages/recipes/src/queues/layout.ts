@@ -18,6 +18,8 @@ export interface Layout {
   readonly due?: (name: string) => number;
   /** The id that no other item of the queue may have at the same time. */
   readonly jobId?: (name: string) => string | undefined;
+  /** The tick for which a schedule has added the item, in milliseconds since 1970. */
+  readonly tick?: (name: string) => number | undefined;
   frame(payload: Uint8Array): Uint8Array;
   /** One znode in Curator's format may hold several items. */
   unframe(data: Buffer): readonly Buffer[];
@@ -58,19 +60,34 @@ export const PRIORITY_MAX = 999;
 
 const JOB = /^job-([0-9]{3})-([0-9]+)-(.*)-[0-9]{10}$/;
 
+/** A time with a leading zero is a tick. Its job is due at once, whatever a worker's clock shows. */
+const TICK = /^job-[0-9]{3}-0([0-9]+)-/;
+
 /** `job-<priority>-<due time>-<id>-<digits>`. The items of {@link SIMPLE} and {@link PRIORITIES} are jobs, too. */
 export const JOBS: Layout = {
   prefix: "job-",
   isItem: (name) => JOB.test(name) || SIMPLE.isItem(name) || PRIORITIES.isItem(name),
   rank: (name) => Number((JOB.exec(name) ?? PRIORITY.exec(name))?.[1] ?? PRIORITY_DEFAULT),
-  due: (name) => Number(JOB.exec(name)?.[2] ?? 0),
+  due(name) {
+    const time = JOB.exec(name)?.[2] ?? "0";
+    return time.startsWith("0") ? 0 : Number(time);
+  },
+  tick(name) {
+    const time = TICK.exec(name)?.[1];
+    return time === undefined ? undefined : Number(time);
+  },
   jobId: (name) => unescapeName(JOB.exec(name)?.[3] ?? "") || undefined,
   ...plain,
 };
 
 /** What the name of a job begins with, before the server adds the digits. */
-export function jobPrefix(priority: number, dueMs: number, jobId: string | undefined): string {
-  return `${JOBS.prefix}${String(priority).padStart(3, "0")}-${dueMs}-${escapeName(jobId ?? "")}-`;
+export function jobPrefix(
+  priority: number,
+  when: { readonly dueMs: number } | { readonly tickMs: number },
+  jobId: string | undefined,
+): string {
+  const time = "dueMs" in when ? when.dueMs : `0${Math.max(0, Math.trunc(when.tickMs))}`;
+  return `${JOBS.prefix}${String(priority).padStart(3, "0")}-${time}-${escapeName(jobId ?? "")}-`;
 }
 
 /** The znode that exists for as long as the queue at `path` has a job with this id. */

@@ -3,12 +3,13 @@
  * the events of two recursive watches, so that the cost of a job does not grow with the queue. The view is a hint: only
  * the lock decides who gets an item.
  */
-import type { NodeEvent, Watch, WatchEvent, Zxid } from "@rookery/client";
+import type { NodeEvent, Stat, Watch, WatchEvent, Zxid } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
 import { itemOfState, statePath } from "./attempt-record.ts";
-import { Backlog } from "./backlog.ts";
+import { Backlog, type Next } from "./backlog.ts";
+import { NOT_PAUSED, type PauseFlag, readPauseFlag } from "./pause-flag.ts";
 import { ensureQueue, type QueueHost } from "./queue-context.ts";
 
 /**
@@ -23,6 +24,9 @@ export class LiveBacklog {
   readonly items: Backlog;
   /** Rings when another item may have become free. */
   readonly bell = new Bell();
+  /** As it was when {@link next} last returned. */
+  flag: PauseFlag = NOT_PAUSED;
+  private isFlagStale = false;
   private readonly host: QueueHost;
   /** The children of `locksPath`: locks, states and markers. */
   private lockChildren = new Set<string>();
@@ -65,14 +69,37 @@ export class LiveBacklog {
 
   /** The first item that is due and free. If there is none, this waits for a change and returns undefined. */
   async next(isOwn: (name: string) => boolean, signal: AbortSignal): Promise<string | undefined> {
-    while (this.hasGap) await this.list(signal);
+    while (this.hasGap || this.isFlagStale) await (this.hasGap ? this.list(signal) : this.readQueue(signal));
     this.bell.reset();
-    const next = this.items.next(Date.now(), (name) => this.isLocked(name) || isOwn(name));
+    const next: Next = this.flag.isPaused
+      ? { name: undefined, dueInMs: undefined }
+      : this.items.next(Date.now(), (name) => this.isLocked(name) || isOwn(name));
     if (next.name !== undefined) return next.name;
     const relistInMs = this.listedAt + RELIST_MS - performance.now();
     if (relistInMs <= 0) await this.list(signal);
     else await this.bell.wait(signal, Math.min(next.dueInMs ?? relistInMs, relistInMs));
     return undefined;
+  }
+
+  /** Call it when the queue's znode may have changed. */
+  invalidateFlag(): void {
+    this.isFlagStale = true;
+    this.bell.ring();
+  }
+
+  private async readQueue(signal: AbortSignal): Promise<Stat | undefined> {
+    const { client, path } = this.host;
+    this.isFlagStale = false;
+    try {
+      const stat = await retryTransient(client, signal, () => client.exists(path, { signal }));
+      const flag = await readPauseFlag(this.host, stat, signal);
+      if (flag.version !== this.flag.version) this.items.forgetBackoffs();
+      this.flag = flag;
+      return stat;
+    } catch (error) {
+      this.isFlagStale = true;
+      throw error;
+    }
   }
 
   private async list(signal: AbortSignal): Promise<void> {
@@ -91,7 +118,7 @@ export class LiveBacklog {
     this.hasGap = false;
     this.early = early;
     // Sequence numbers restart when a queue is deleted, so a name may now belong to another item.
-    const czxid = (await retryTransient(client, signal, () => client.exists(path, { signal })))?.czxid;
+    const czxid = (await this.readQueue(signal))?.czxid;
     if (czxid !== this.czxid) this.items.reset([]);
     this.czxid = czxid;
     // An item is created before its state. Because states are listed first, a state without a listed item is an orphan.
@@ -123,7 +150,8 @@ export class LiveBacklog {
     if (event.type === "gap") {
       this.hasGap = true;
       this.bell.ring();
-    } else if (this.early === undefined) this.apply(event);
+    } else if (event.path === this.host.path) this.invalidateFlag();
+    else if (this.early === undefined) this.apply(event);
     else this.early.push(event);
   }
 

@@ -7,12 +7,23 @@ import { type AnyTransaction, onceWriter } from "../support/exactly-once-write.t
 import type { QueueEvents } from "./consume-options.ts";
 import { jobIdPath, type Layout } from "./layout.ts";
 
-export interface QueueHost<T = unknown> {
-  readonly client: Client;
+export interface QueuePaths {
   readonly path: string;
   readonly locksPath: string;
   /** The parent of the dead letters. */
   readonly failedPath: string;
+}
+
+export function queuePaths(
+  path: string,
+  given: { readonly locksPath?: string | undefined; readonly failedPath?: string | undefined } = {},
+): QueuePaths {
+  const { locksPath = `${path}-locks`, failedPath = `${path}-failed` } = given;
+  return { path, locksPath, failedPath };
+}
+
+export interface QueueHost<T = unknown> extends QueuePaths {
+  readonly client: Client;
   readonly acl: readonly Acl[] | undefined;
   readonly layout: Layout;
   readonly codec: Codec<T>;
@@ -24,7 +35,7 @@ export type Write = (transaction: AnyTransaction) => AnyTransaction;
 
 /** Commits exactly once, see `OnceWriter`. Creates the queue if the transaction needs it. */
 export async function commitOnce(
-  host: QueueHost,
+  host: Pick<QueueHost, "client" | "path" | "locksPath" | "acl">,
   write: Write,
   signal: AbortSignal,
   outlastsSignal = false,
@@ -45,13 +56,17 @@ export async function commitOnce(
  *
  * @param below - A child of the queue that is needed, too.
  */
-export async function ensureQueue({ client, path, acl }: QueueHost, signal: AbortSignal, below = path): Promise<void> {
+export async function ensureQueue(
+  { client, path, acl }: Pick<QueueHost, "client" | "path" | "acl">,
+  signal: AbortSignal,
+  below = path,
+): Promise<void> {
   for (const each of new Set([path, below]))
     await createIfMissing(client, each, undefined, { acl, parents: each === path, signal });
 }
 
 /** The znode that reserves the id of this item, if it has an id. */
-export function idPathOf({ path, layout }: QueueHost, name: string): string | undefined {
+export function idPathOf({ path, layout }: Pick<QueueHost, "path" | "layout">, name: string): string | undefined {
   const jobId = layout.jobId?.(name);
   return jobId === undefined ? undefined : jobIdPath(path, jobId);
 }

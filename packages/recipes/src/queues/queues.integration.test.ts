@@ -145,7 +145,7 @@ describe("a queue", () => {
         if (item === "b") stop.abort();
       }
     };
-    await expect(loop()).rejects.toMatchObject({ code: "ABORTED" });
+    await loop();
     expect(seen).toEqual(["a", "b"]);
     await queue.offer("c");
     for await (const item of queue) {

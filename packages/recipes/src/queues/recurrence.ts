@@ -2,6 +2,7 @@
 import { Cron } from "croner";
 import { badArgument } from "../support/checks.ts";
 import { messageOf } from "../support/describe-error.ts";
+import { latestPlausibleMs } from "./clock-skew.ts";
 
 /** Either `everyMs`, or `cron` with an optional `timeZone`. */
 export interface Timing {
@@ -45,17 +46,6 @@ export function nextTime(
 
 export function isSameTiming(a: Timing, b: Timing): boolean {
   return a.everyMs === b.everyMs && a.cron === b.cron && (a.timeZone ?? "UTC") === (b.timeZone ?? "UTC");
-}
-
-/** Clocks that differ by less than this many milliseconds count as equal. */
-const SKEW_MS = 5000;
-
-/**
- * The latest time that the writer of a znode can have read from a correct clock. A later one contradicts both the
- * leader, which has stamped the znode with `mtimeMs`, and the reader. So one wrong clock among the three does no harm.
- */
-export function latestPlausibleMs(mtimeMs: number, nowMs: number): number {
-  return Math.max(mtimeMs, nowMs) + SKEW_MS;
 }
 
 /**

@@ -12,6 +12,7 @@ import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { problemsTo, warn } from "../support/notify.ts";
 import { Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
+import { addReservation } from "./item-writes.ts";
 import { escapeName, jobIdPath, jobPrefix, PRIORITY_MAX, unescapeName } from "./layout.ts";
 import { commitOnce, ensureQueue, isConflict, type QueueHost } from "./queue-context.ts";
 import { isSameTiming, nextTime, plausibleNextTime, type Timing } from "./recurrence.ts";
@@ -151,14 +152,15 @@ export class Schedules {
   /** Adds the job, unless the one before it still has their id. */
   private async withJob(all: AnyTransaction, schedule: StoredSchedule, signal: AbortSignal): Promise<AnyTransaction> {
     const { client, path, acl } = this.host;
-    const { priority, jobId, data } = schedule;
+    const { priority, jobId, data, nextMs } = schedule;
+    const prefix = jobPrefix(priority, { tickMs: nextMs }, jobId);
     if (jobId !== undefined) {
       const idPath = jobIdPath(path, jobId);
       if ((await client.exists(idPath, { signal })) !== undefined) return all;
       await ensureQueue(this.host, signal, idPath.slice(0, idPath.lastIndexOf("/")));
-      all.create(idPath, undefined, { acl });
+      addReservation(all, idPath, prefix, acl);
     }
-    return all.create(`${path}/${jobPrefix(priority, 0, jobId)}`, Buffer.from(data, "base64"), {
+    return all.create(`${path}/${prefix}`, Buffer.from(data, "base64"), {
       sequential: true,
       acl,
     });

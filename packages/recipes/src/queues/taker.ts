@@ -13,7 +13,9 @@ import { creationsBelow } from "../support/same-node.ts";
 import { readState, type StoredState, statePath } from "./attempt-record.ts";
 import { Backlog, type Next } from "./backlog.ts";
 import { ItemInDoubtError } from "./item-in-doubt.ts";
+import { addRemoval, stepsOf } from "./item-writes.ts";
 import { frameAll, prefixOf } from "./layout.ts";
+import { NOT_PAUSED, type PauseFlag, readPauseFlag } from "./pause-flag.ts";
 import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./queue-context.ts";
 
 export interface Taken<T> {
@@ -39,6 +41,8 @@ export class Taker<T> {
   private locked: ReadonlySet<string> = new Set();
   /** The queue's Stat from before `items` were last brought up to date. Undefined if they must be listed. */
   private known: Stat | undefined;
+  /** As of the last listing. */
+  private flag: PauseFlag = NOT_PAUSED;
   /** The items that calls of this object are taking. A new listing has them too. */
   private readonly taking = new Set<string>();
   /** What the names of the items begin with: one for each priority in use. */
@@ -78,11 +82,16 @@ export class Taker<T> {
         bell?.reset();
         // A caller that waits has had a current listing before, and its watch reports the rest.
         await (bell === undefined ? upToDate(client, signal, list) : list());
+        const { flag } = this;
         const { hasLost, refusals, ...taken } = await this.takeFirst(signal);
         if (taken.item === undefined && !hasLost && refusals.length > 0) throw refusals[0];
         // An item that another client got first may come back: it is only locked, or a part of it remains. So read
         // again.
-        if (taken.item !== undefined || !hasLost) return taken;
+        if (taken.item !== undefined) return taken;
+        if (hasLost) continue;
+        const mayBeFreed = flag.isPaused || taken.dueInMs !== undefined;
+        if (bell !== undefined && mayBeFreed) await this.watchFlag(bell, flag, signal);
+        return taken;
       }
     } catch (error) {
       // The item was not taken and still has its place at the front.
@@ -94,7 +103,7 @@ export class Taker<T> {
   /** Deletes an item that nobody is working on. Returns false if somebody is, or if the item has gone. */
   async remove(name: string, signal: AbortSignal): Promise<boolean> {
     const found = await this.read(name, signal);
-    return found !== undefined && this.replace(found, undefined, signal);
+    return found !== undefined && (await this.replace(found, undefined, signal)) === "done";
   }
 
   /** The names of the queue's children. With a bell, it rings at their next change. */
@@ -114,7 +123,9 @@ export class Taker<T> {
   ): Promise<Taken<T> & { readonly hasLost: boolean; readonly refusals: readonly unknown[] }> {
     const { layout, codec } = this.host;
     const refusals: unknown[] = [];
+    const { flag } = this;
     let hasLost = false;
+    if (flag.isPaused) return { item: undefined, hasLost, refusals };
     for (;;) {
       const next = this.next();
       if (next.name === undefined) return { item: undefined, dueInMs: next.dueInMs, hasLost, refusals };
@@ -127,13 +138,15 @@ export class Taker<T> {
       if (found === undefined) continue;
       const [payload, ...rest] = layout.unframe(found.data);
       const item = payload === undefined ? undefined : { value: codec.decode(payload) };
-      const isDone = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal, item);
+      const outcome = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal, item, flag);
+      const isDone = outcome === "done";
       // If the znode held several items, the rest of them is next.
       if (rest.length > 0) this.items.add(found.name);
       if (isDone && item !== undefined) return { item, hasLost, refusals };
       if (isDone) continue;
       hasLost = true;
       this.items.add(found.name);
+      if (outcome === "queue-changed") return { item: undefined, hasLost, refusals };
       this.locked = new Set([...this.locked, found.name]);
     }
   }
@@ -153,6 +166,9 @@ export class Taker<T> {
       this.children(bell, signal),
       this.locks(undefined, signal),
     ]);
+    const flag = await readPauseFlag(this.host, stat, signal);
+    if (flag.version !== this.flag.version) this.items.forgetBackoffs();
+    this.flag = flag;
     // Sequence numbers restart when a queue is deleted, so the cached names are invalid.
     if (stat?.czxid !== this.known?.czxid) this.items.reset([]);
     this.items.reset(children);
@@ -161,6 +177,13 @@ export class Taker<T> {
     this.prefixes = this.host.layout.rank === undefined ? [] : [...new Set(children.map(prefixOf))];
     // A locked item may be released, so watch the locks too.
     if (bell !== undefined && children.some((name) => locked.has(name))) this.locked = await this.locks(bell, signal);
+  }
+
+  /** The bell rings when an operator resumes the queue, or ends a backoff. */
+  private async watchFlag(bell: Bell, seen: PauseFlag, signal: AbortSignal): Promise<void> {
+    const { client, path } = this.host;
+    const stat = await retryTransient(client, signal, () => client.exists(path, { watch: bell.ring, signal }));
+    if (stat?.version !== seen.version) bell.ring();
   }
 
   /** Brings the names up to date without a listing. Returns false if it cannot. */
@@ -221,41 +244,39 @@ export class Taker<T> {
   }
 
   /**
-   * Deletes an item, or replaces its data with `rest`. Returns false if another client holds its lock or took it first.
+   * Deletes an item, or replaces its data with `rest`. It is `lost` if another client holds its lock or took it first.
    *
    * @param taken - What the caller gets. It is lost unless the outcome is known, so the wait for that outlasts
    *   `signal`.
+   * @param flag - If given, the queue must not have been paused since it was read.
    */
   private async replace(
     found: Found,
     rest: Uint8Array | undefined,
     signal: AbortSignal,
     taken?: Taken<T>["item"],
-  ): Promise<boolean> {
+    flag?: PauseFlag,
+  ): Promise<"done" | "lost" | "queue-changed"> {
     const { host } = this;
     const { name, version, state } = found;
     const item = `${host.path}/${name}`;
-    const lock = `${host.locksPath}/${name}`;
     const idPath = idPathOf(host, name);
     const hasId = idPath !== undefined && (await this.stat(idPath, signal)) !== undefined;
-    try {
-      await commitOnce(
+    const write = stepsOf((steps) => {
+      addRemoval(
+        steps,
         host,
-        (transaction) => {
-          // The lock is created and deleted in one transaction. Creating it fails if a consumer holds the lock.
-          let all = transaction
-            .create(lock, undefined, { mode: "ephemeral", acl: host.acl })
-            .delete(lock) as typeof transaction;
-          if (state !== undefined) all = all.delete(statePath(host, name), { version: state.version });
-          if (hasId) all = all.delete(idPath);
-          return rest === undefined ? all.delete(item, { version }) : all.set(item, rest, { version });
-        },
-        signal,
-        taken !== undefined,
+        { name, version, stateVersion: state?.version, idPath: hasId ? idPath : undefined },
+        rest,
       );
-      return true;
+      // mutation: take-pause-checked
+      if (flag !== undefined) steps.check(host.path, { version: flag.version });
+    });
+    try {
+      await commitOnce(host, write, signal, taken !== undefined);
+      return "done";
     } catch (error) {
-      if (isConflict(error)) return false;
+      if (isConflict(error)) return error.path === host.path ? "queue-changed" : "lost";
       if (taken !== undefined && isCoordinationError(error) && error.outcome === "unknown")
         throw new ItemInDoubtError(item, taken.value, error);
       throw error;

@@ -1,6 +1,7 @@
 /**
  * The one rule for whatever runs until it is stopped: when its signal is aborted, it lets its work end, and then ends
- * without an error. A call resolves, and an iterator is done. A wait for a result is different: it fails with `ABORTED`.
+ * without an error. A call resolves, and an iterator is done. A wait for a result is different: it fails with
+ * `ABORTED`.
  */
 
 /** Whether the error only reports that `signal` was aborted. Any other error is a failure, also after the abort. */
