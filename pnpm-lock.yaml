@@ -452,6 +452,9 @@ importers:
       '@rookery/credentials':
         specifier: workspace:^
         version: link:../credentials
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../recipes
       '@rookery/storage':
         specifier: workspace:^
         version: link:../storage
@@ -793,6 +796,9 @@ importers:
         specifier: ^1.1.1
         version: 1.1.1
     devDependencies:
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../recipes
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

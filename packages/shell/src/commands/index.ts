@@ -7,6 +7,7 @@ import { getAllChildrenNumber, getEphemerals } from "./counts.ts";
 import { edit } from "./edit.ts";
 import { config, reconfig } from "./ensemble.ts";
 import { du, find, grep, tree } from "./inspecting.ts";
+import { jobs } from "./jobs.ts";
 import { limits } from "./limits.ts";
 import { top, watch } from "./live.ts";
 import { create, deleteall, get, ls, ls2, remove, set, stat, sync } from "./nodes.ts";
@@ -46,6 +47,7 @@ export const COMMANDS: readonly Command[] = [
   listquota,
   delquota,
   limits,
+  jobs,
   config,
   reconfig,
   connect,
