@@ -94,11 +94,13 @@ const ROUTES: Readonly<Record<string, Route>> = {
 
   [`GET ${API}/znode`]: ["acl", { query: "path=/app/child" }],
   [`GET ${API}/children`]: ["acl", { query: "path=/app" }],
+  [`GET ${API}/jobs`]: ["acl", { query: "path=/app" }],
   [`GET ${API}/live`]: ["acl", { query: "path=/app" }],
   // Each of these conflicts with what is there, so that an admitted request changes nothing.
   [`POST ${API}/set`]: ["acl", { body: { path: "/app", czxid: "1", version: 9, data: TEXT } }],
   [`POST ${API}/create`]: ["acl", { body: { path: "/app/child", kind: "persistent", data: TEXT } }],
   [`POST ${API}/delete`]: ["acl", { body: { path: "/app/child", czxid: "1", version: 9 } }],
+  [`POST ${API}/jobs`]: ["acl", { body: { path: "/app", action: "retry", job: "nobody" } }],
   [`POST ${API}/acl`]: ["acl", { body: { path: "/app", czxid: "1", aversion: 9, acl: [world(31)] } }],
 };
 

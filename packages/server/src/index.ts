@@ -35,7 +35,7 @@ export type {
   ZnodeContent,
   ZnodeFacts,
 } from "./report/console-api.ts";
-export type { ConsoleChange, ConsoleUser, ConsoleWatcher, SeenZnode } from "./report/console-sessions.ts";
+export type { ConsoleChange, ConsoleStep, ConsoleUser, ConsoleWatcher, SeenZnode } from "./report/console-sessions.ts";
 export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";
 export type { Counted, Metric, Quantiles } from "./report/metrics.ts";

@@ -13,11 +13,18 @@ import { AclTab } from "./acl-tab.tsx";
 import { nameOf, parentOf } from "./branches.ts";
 import { CreateForm, DeleteForm } from "./create-delete.tsx";
 import { DataTab } from "./data-tab.tsx";
+import { JobsTab } from "./jobs-tab.tsx";
 import { LiveTab } from "./live-tab.tsx";
 
-const TABS = ["data", "acl", "who", "live"] as const;
+const TABS = ["data", "jobs", "acl", "who", "live"] as const;
 type Tab = (typeof TABS)[number];
-const TAB_NAMES: Readonly<Record<Tab, string>> = { data: "Data", acl: "ACL", who: "Watchers", live: "Live" };
+const TAB_NAMES: Readonly<Record<Tab, string>> = {
+  data: "Data",
+  jobs: "Jobs",
+  acl: "ACL",
+  who: "Watchers",
+  live: "Live",
+};
 const POLL_MS = 2000;
 
 export interface ZnodeProps {
@@ -64,6 +71,11 @@ export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
               {tab !== "who" && <a href={treeHash(path, { tab: "who" })}>Watchers</a>}
             </p>
           )}
+          {data.isQueue && data.meaning === undefined && (
+            <p class="meaning">
+              <b>Job queue.</b> {tab !== "jobs" && <a href={treeHash(path, { tab: "jobs" })}>Show its jobs</a>}
+            </p>
+          )}
           <Facts {...data} />
           <p class="actions">
             <button ref={createButton} type="button" onClick={beginCreate} disabled={data.kind === "ephemeral"}>
@@ -89,6 +101,7 @@ export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
       )}
       {data !== undefined && <Tabs {...data} tab={tab} />}
       {tab === "data" && <DataTab key={form} path={path} znode={data} form={form} onDone={done} />}
+      {tab === "jobs" && data !== undefined && <JobsTab path={path} query={query} />}
       {tab === "acl" && <AclTab path={path} znode={data} onDone={done} />}
       {tab === "who" && data !== undefined && <WhoTab {...data} />}
       {tab === "live" && (data !== undefined || isMissing(problem)) && <LiveTab path={path} />}
@@ -96,10 +109,10 @@ export function ZnodePanel({ path, query, onChanged }: ZnodeProps) {
   );
 }
 
-function Tabs({ path, watchers, watchersMore, tab }: ZnodeAnswer & { readonly tab: Tab }) {
+function Tabs({ path, watchers, watchersMore, isQueue, tab }: ZnodeAnswer & { readonly tab: Tab }) {
   return (
     <nav class="tabs" aria-label="About this znode">
-      {TABS.map((each) => (
+      {TABS.filter((each) => each !== "jobs" || isQueue || tab === each).map((each) => (
         <a key={each} href={treeHash(path, { tab: each === "data" ? undefined : each })} aria-current={each === tab}>
           {TAB_NAMES[each]}
           {each === "who" && watchers.length > 0 && ` ${count(watchers.length)}${watchersMore ? "+" : ""}`}

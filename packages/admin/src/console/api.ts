@@ -249,6 +249,8 @@ export interface ZnodeAnswer extends ZnodeState {
   readonly kind: ZnodeKind;
   readonly ttlMs: number | undefined;
   readonly meaning: Meaning | undefined;
+  /** Whether it looks like a queue of the recipes, whose jobs `GET jobs` lists. */
+  readonly isQueue: boolean;
   /** The clients of this server that a change would notify; at most {@link WATCHERS_MAX}. */
   readonly watchers: readonly Watcher[];
   readonly watchersMore: boolean;
@@ -408,3 +410,39 @@ export interface SessionAnswer {
 }
 
 export const EPHEMERALS_MAX = 500;
+
+// ── Jobs ─────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** `GET jobs?path=&state=&after=` for a page, and `GET jobs?path=&id=` for one job. */
+export interface JobsAnswer {
+  readonly now: number;
+  readonly isPaused: boolean;
+  /** At most {@link JOBS_MAX}. */
+  readonly jobs: readonly JobRow[];
+  /** The `after` of the next page. */
+  readonly next: string | undefined;
+}
+
+/** The recipes' `JobInfo`. */
+export interface JobRow {
+  readonly id: string;
+  readonly path: string;
+  readonly state: "active" | "retrying" | "waiting" | "delayed" | "failed";
+  readonly attempts?: number;
+  readonly crashes?: number;
+  readonly lastError?: string;
+  readonly worker?: string;
+  readonly startedMs?: number;
+  readonly addedMs?: number;
+  readonly dueMs?: number;
+  readonly tickMs?: number;
+  readonly failedMs?: number;
+}
+
+/** `POST jobs`. `path` is the queue's, and `job` the path of a job. */
+export type JobsRequest = { readonly path: string } & (
+  | { readonly action: "pause" | "resume" }
+  | { readonly action: "retry" | "remove"; readonly job: string; readonly force: boolean }
+);
+
+export const JOBS_MAX = 100;

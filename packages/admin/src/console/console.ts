@@ -12,6 +12,7 @@ import { ApiRouter, loginOf, setLogin } from "./api-router.ts";
 import { Capacity } from "./capacity.ts";
 import { liveEvents } from "./change-stream.ts";
 import { Ensemble } from "./ensemble.ts";
+import { changeJobs, jobs } from "./jobs.ts";
 import { setLimits } from "./limits.ts";
 import { asset, indexPage } from "./page.ts";
 import { Recorder } from "./recorder.ts";
@@ -121,6 +122,8 @@ function addTreeScreen(api: ApiRouter): void {
   api.change("create", create);
   api.change("delete", remove);
   api.change("acl", setAcl);
+  api.get("jobs", (context) => jobs(api.visitOf(context), context.req.query()));
+  api.change("jobs", changeJobs);
 }
 
 function addLiveView(api: ApiRouter): void {

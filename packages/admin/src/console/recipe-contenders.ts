@@ -1,6 +1,7 @@
 /** The holders and waiters of a lock, an election or a queue, described in words. */
 
 import { Permission } from "@rookery/client";
+import { isItem, JOBS, queuePaths } from "@rookery/recipes/internal";
 import type { ConsoleApi, Identities } from "@rookery/server";
 import { stepsInSlices } from "../time-slices.ts";
 import { type Contender, LINE_MAX, type Meaning } from "./api.ts";
@@ -25,6 +26,25 @@ export async function meaningOf(tree: Tree, path: string): Promise<Meaning | und
   const parent = path.slice(0, path.lastIndexOf("/")) || "/";
   const line = await describeContenders(tree, parent, path.slice(path.lastIndexOf("/") + 1));
   return line;
+}
+
+/** How many children's names show whether a znode is a queue. Its other children are few. */
+const QUEUE_NAMES = 5;
+
+/** Whether the znode has jobs among its children, or the locks or dead letters of a queue beside it. */
+export async function looksLikeQueue({ api, identities }: Tree, path: string): Promise<boolean> {
+  const { locksPath, failedPath } = queuePaths(path);
+  if (path === "/" || !api.permits(path, Permission.READ, identities)) return false;
+  if ([locksPath, failedPath].some((each) => api.permits(each, Permission.READ, identities))) return true;
+  if ((api.znode(path)?.children ?? 0) === 0) return false;
+  try {
+    if (api.fetching !== undefined) await stepsInSlices(api.fetching(path, { from: "" }, QUEUE_NAMES, "names"));
+    return (api.names(path, { from: "" }, QUEUE_NAMES) ?? []).some((name) => isItem(JOBS, name));
+  } catch (error) {
+    // The rest of the znode is shown although its children cannot be listed just now.
+    if ((error as Error).name === "TreeBusyError") return false;
+    throw error;
+  }
 }
 
 /** @param place - If given, describes this child's position in the queue, and not the queue. */

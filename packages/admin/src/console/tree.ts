@@ -18,7 +18,7 @@ import {
   type ZnodeState,
 } from "./api.ts";
 import type { DemandOperator } from "./authorization.ts";
-import { meaningOf } from "./recipe-contenders.ts";
+import { looksLikeQueue, meaningOf } from "./recipe-contenders.ts";
 import { codeOf, Refused } from "./refusal.ts";
 import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, seenIn, wholeIn } from "./request-fields.ts";
 
@@ -67,6 +67,7 @@ export async function children(
 export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer> {
   const { api, user, nowMs } = visit;
   const meaning = stateOf(visit, path) && (await meaningOf({ api, identities: user.identities, nowMs }, path));
+  const isQueue = await looksLikeQueue({ api, identities: user.identities, nowMs }, path);
   const { kind, ttlMs, owner } = found(api.znode(path));
   const state = stateOf(visit, path);
   if (state === undefined) throw denied(path);
@@ -84,6 +85,7 @@ export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer
     ttlMs: kind === "ttl" ? ttlMs : undefined,
     ...state,
     meaning,
+    isQueue,
     watchers,
     watchersMore,
     ownerAddress: owner === 0n ? undefined : api.addressOf(owner),

@@ -8,11 +8,12 @@ import {
   CreateFlag,
   ErrorCode,
   errorName,
+  type MultiOperation,
   OPEN_ACL,
   OpCode,
   type WatcherEvent,
 } from "@rookery/protocol/client";
-import { AddWatchMode, EventType } from "@rookery/protocol/internal";
+import { AddWatchMode, EventType, multiResponse } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
 import { writePin } from "@rookery/tree/internal";
 import type { Member } from "../member/member.ts";
@@ -30,6 +31,18 @@ export interface SeenZnode {
   readonly version: number;
 }
 
+/** An operation of a transaction. A `version` of −1 matches any. */
+export type ConsoleStep = { readonly path: string } & (
+  | {
+      readonly type: "create";
+      readonly data: Uint8Array;
+      readonly kind: "persistent" | "ephemeral" | "sequential" | "container";
+      readonly acl: readonly Acl[];
+    }
+  | { readonly type: "set"; readonly version: number; readonly data: Uint8Array }
+  | { readonly type: "delete" | "check"; readonly version: number }
+);
+
 export type ConsoleChange = { readonly path: string } & (
   | {
       readonly type: "create";
@@ -41,6 +54,7 @@ export type ConsoleChange = { readonly path: string } & (
   | { readonly type: "set"; readonly seen: SeenZnode; readonly data: Uint8Array }
   | { readonly type: "setAcl"; readonly seen: SeenZnode; readonly acl: readonly Acl[] }
   | { readonly type: "delete"; readonly seen: SeenZnode }
+  | { readonly type: "multi"; readonly steps: readonly ConsoleStep[] }
 );
 
 export interface ConsoleWatcher {
@@ -109,6 +123,10 @@ function sessionOf(member: Member, { address, identities }: ConsoleUser): OwnSes
 async function send(session: OwnSession, asked: ConsoleChange, czxidOf: CzxidOf): Promise<string> {
   const { path } = asked;
   if (asked.type === "create") return bodyOf(await create(session, asked)).text();
+  if (asked.type === "multi") {
+    await commit(session, asked.steps);
+    return path;
+  }
   const { czxid, version } = asked.seen;
   // The leader checks the pin together with the change. A leader of release 1.8 ignores it, so it is checked here too.
   bodyOf(await session.ask(OpCode.sync, { path }));
@@ -130,6 +148,28 @@ function create(session: OwnSession, asked: Extract<ConsoleChange, { type: "crea
   }
   const flags = sequential ? CreateFlag.PERSISTENT_SEQUENTIAL : CreateFlag.PERSISTENT;
   return session.ask(OpCode.create, { ...record, flags });
+}
+
+async function commit(session: OwnSession, steps: readonly ConsoleStep[]): Promise<void> {
+  const reply = await session.ask(OpCode.multi, { operations: steps.map(operationOf) });
+  // The operations before the one that has failed report no error.
+  for (const result of multiResponse.decode(bodyOf(reply)).results) {
+    if (result.type === OpCode.error) bodyOf({ ...reply, code: result.err });
+  }
+}
+
+const CREATE_FLAGS = {
+  persistent: CreateFlag.PERSISTENT,
+  ephemeral: CreateFlag.EPHEMERAL,
+  sequential: CreateFlag.PERSISTENT_SEQUENTIAL,
+  container: CreateFlag.CONTAINER,
+} as const;
+
+function operationOf(step: ConsoleStep): MultiOperation {
+  if (step.type === "set") return { type: OpCode.setData, request: step };
+  if (step.type !== "create") return { type: OpCode[step.type], request: step };
+  const type = step.kind === "container" ? OpCode.createContainer : OpCode.create;
+  return { type, request: { ...step, flags: CREATE_FLAGS[step.kind] } };
 }
 
 function bodyOf({ code, body }: Reply): Reply["body"] {
