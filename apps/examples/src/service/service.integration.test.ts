@@ -96,7 +96,7 @@ describe("the example service", () => {
       await ben.waitForLine("ben has 5 workers now");
       await ben.waitForLine("completed job");
       await zk.create("/examples/service/config/everyMs", "60000");
-      await expect.poll(async () => (await zk.getChildren("/examples/service/jobs")).children).toEqual([]);
+      await expect.poll(async () => (await zk.getChildren("/examples/service/jobs")).children).toEqual(["ids"]);
       const { output } = await endOf(ben);
       const done = new Set(
         [...`${anna.output}${output}`.matchAll(/completed job (\d+)/g)].map(([, number]) => Number(number)),

@@ -1,6 +1,13 @@
 /** What these programs share: where the servers are, how a program ends, and what it says when it cannot go on. */
 import { parseArgs } from "node:util";
-import { type Client, connect, formatSessionId, isCoordinationError, type SessionState } from "@rookery/client";
+import {
+  type Client,
+  type ConnectOptions,
+  connect,
+  formatSessionId,
+  isCoordinationError,
+  type SessionState,
+} from "@rookery/client";
 
 /** The settings and services that every program gets. */
 export interface ProgramContext {
@@ -141,10 +148,18 @@ export function messageOf(error: unknown): string {
 }
 
 /** Opens a session, and prints its state changes. */
-export async function openClient({ connectString, sessionTimeoutMs, signal, out }: ProgramContext): Promise<Client> {
+export async function openClient(
+  { connectString, sessionTimeoutMs, signal, out }: ProgramContext,
+  options: ConnectOptions = {},
+): Promise<Client> {
   let client: Client;
   try {
-    client = await connect(connectString, { sessionTimeoutMs, connectTimeoutMs: CONNECT_TIMEOUT_MS, signal });
+    client = await connect(connectString, {
+      ...options,
+      sessionTimeoutMs,
+      connectTimeoutMs: CONNECT_TIMEOUT_MS,
+      signal,
+    });
   } catch (error) {
     if (!isCoordinationError(error, "CONNECTION_LOSS")) throw error;
     const advice = 'Start one with "pnpm start", or set ROOKERY=host:port.';
