@@ -196,6 +196,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -418,6 +421,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -498,6 +504,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -920,6 +929,9 @@ importers:
         specifier: workspace:*
         version: link:../zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -945,6 +957,9 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -997,6 +1012,9 @@ importers:
 
   tools/behaviour:
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -1061,6 +1079,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
@@ -1164,6 +1185,9 @@ importers:
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1223,6 +1247,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/zookeeper-files
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
