@@ -1,4 +1,5 @@
 /** `rookery restore` and `rookery verify`. */
+
 import { existsSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
@@ -13,6 +14,7 @@ import {
   verify as verifyPart,
 } from "@rookery/backup";
 import { readZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import { STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { KEY_BYTES_MAX } from "@rookery/storage/internal";
@@ -20,7 +22,7 @@ import { engineNameIn } from "../engine.ts";
 import { type Accepted, accept } from "../stored-data/losses.ts";
 import { fillDirectory } from "../stored-data/new-directory.ts";
 import { askOthers, lostHostsText, newerWrites, writesOfPredecessor } from "../stored-data/other-servers.ts";
-import { Progress, sizeText } from "../stored-data/progress.ts";
+import { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { readStopped } from "../stored-data/source.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";

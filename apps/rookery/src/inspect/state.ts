@@ -2,8 +2,8 @@
 
 import type { Contents } from "@rookery/backup";
 import { describeZnode } from "@rookery/backup/internal";
+import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Keys } from "../backup/location.ts";
-import { sizeText } from "../stored-data/progress.ts";
 import { isWithin } from "./log.ts";
 import { withContents } from "./stored.ts";
 
