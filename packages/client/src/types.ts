@@ -257,7 +257,8 @@ export interface WatchOptions extends CallOptions {
  *   Calls wait.
  * - `expired`: the session is over, with its ephemerals and locks. The next one begins by itself, unless `renewSession`
  *   is false. If only the server's answers were lost, it keeps the ephemerals for up to one more session timeout.
- * - `auth-failed`: a server refused the credentials. This state is final: make another client.
+ * - `auth-failed`: a server refused fixed credentials. This state is final: make another client. A function as `sasl`
+ *   avoids it.
  * - `closed`: this state is final, too.
  */
 export type SessionState =

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { clientWith, GssapiCaller, keytabOf, newKey } from "@rookery/credentials/internal";
 import { startTestServer } from "@rookery/server/testing";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { describe, expect, it } from "vitest";
-import { connect } from "../src/index.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { connect, createClient } from "../src/index.ts";
 
 const sasl = { users: new Map([["bob", "bobsecret"]]) };
 
@@ -35,6 +35,86 @@ describe("SASL authentication", () => {
       code: "AUTH_FAILED",
       message: expect.stringMatching(/npm package kerberos.*libkrb5/),
     });
+  });
+});
+
+describe("a function as sasl", () => {
+  /** A client whose function gives what `secret.read` does, and the errors of its attempts. */
+  async function start(options: { readonly connectTimeoutMs?: number; readonly sessionTimeoutMs?: number } = {}) {
+    const server = await startTestServer({ sasl });
+    const secret = { read: async (): Promise<unknown> => ({ user: "bob", password: "bobsecret" }) };
+    const errors: Error[] = [];
+    const zk = createClient(server.connectString, {
+      ...options,
+      sasl: () => secret.read() as Promise<typeof STALE>,
+      onConnectError: (error) => errors.push(error),
+    });
+    const dispose = () => zk.close().then(() => server.stop());
+    return { server, zk, secret, valid: secret.read, errors, [Symbol.asyncDispose]: dispose };
+  }
+  const STALE = { user: "bob", password: "hunter2" };
+
+  it.each<[string, () => Promise<unknown>, string]>([
+    ["gives a password that is refused", async () => STALE, 'refuses user "bob"'],
+    ["throws", () => Promise.reject(new Error("the vault is sealed")), "the vault is sealed"],
+    ["gives no credentials", async () => "hunter2", "The result of sasl must be"],
+  ])("a client keeps its session while its function %s, and then uses the new password", async (_, read, text) => {
+    await using started = await start();
+    const { server, zk, secret, valid, errors } = started;
+    await zk.create("/mine", "", { mode: "ephemeral" });
+    const { sessionId } = zk;
+    secret.read = read;
+    await server.dropConnections();
+    await expect.poll(() => errors.length).toBeGreaterThan(1);
+    expect([zk.state, errors[0]?.message]).toEqual(["suspended", expect.stringContaining(text)]);
+    expect(errors[0]?.message).not.toContain("hunter2");
+    secret.read = valid;
+    expect(await zk.whoAmI()).toContainEqual({ scheme: "sasl", id: "bob" });
+    expect((await zk.exists("/mine"))?.ephemeralOwner).toBe(sessionId);
+  });
+
+  it("a function that never returns is called again", async () => {
+    await using started = await start({ connectTimeoutMs: 50 });
+    const { zk, secret, valid, errors } = started;
+    secret.read = () => new Promise(() => {});
+    zk.events.on("state", () => {});
+    await expect.poll(() => errors[0]?.message).toContain("sasl gave no result within 50 ms");
+    secret.read = valid;
+    await expect.poll(() => zk.state).toBe("connected");
+  });
+
+  it("refused attempts do not keep the session and its ephemerals for ever", async () => {
+    await using started = await start({ sessionTimeoutMs: 10_000 });
+    const { server, zk, secret, valid, errors } = started;
+    const states: string[] = [];
+    zk.events.on("state", (state) => states.push(state));
+    await zk.sync();
+    const { sessionId } = zk;
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    secret.read = async () => STALE;
+    await server.dropConnections();
+    // A pause between attempts is shorter than a step. So a server grants the session at least every 4 s.
+    for (let step = 0; step < 4; step++) {
+      const count = errors.length;
+      await vi.advanceTimersByTimeAsync(4000);
+      await vi.waitFor(() => expect(errors.length).toBeGreaterThan(count), { interval: 1 });
+    }
+    expect(states).toContain("expired");
+    secret.read = valid;
+    await vi.waitFor(() => expect(zk.state).toBe("connected"));
+    expect(zk.sessionId).not.toBe(sessionId);
+  });
+
+  it("connect fails at once if the first password is refused, and createClient tries again", async () => {
+    await using started = await start();
+    const { server, zk, secret, valid, errors } = started;
+    await expect(connect(server.connectString, { sasl: () => STALE })).rejects.toMatchObject({ code: "AUTH_FAILED" });
+    secret.read = async () => STALE;
+    const asked = zk.whoAmI();
+    await expect.poll(() => errors.length).toBeGreaterThan(0);
+    secret.read = valid;
+    expect(await asked).toContainEqual({ scheme: "sasl", id: "bob" });
   });
 });
 

@@ -61,18 +61,18 @@ export function errorAfterOneRound(
   options: ConnectOptions = {},
   environment: Environment = realEnvironment,
 ): Promise<unknown> {
-  let endTime = () => {};
+  let endTime: (() => void) | undefined;
   const untilTried: Environment = {
     ...environment,
     after(ms, act) {
-      if (ms === NEVER_MS) endTime = act;
+      if (ms === NEVER_MS) endTime ??= act;
       return environment.after(ms, act);
     },
   };
   let asked = 0;
   // `connect` calls this once before it begins, and again at the start of each round of attempts.
   const list = () => {
-    if (asked++ === 2) endTime();
+    if (asked++ === 2) endTime?.();
     return servers;
   };
   return errorOf(connectIn(untilTried, list, { ...options, connectTimeoutMs: NEVER_MS }));

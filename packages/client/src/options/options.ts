@@ -52,8 +52,12 @@ export interface ConnectOptions {
    * SASL authentication on every connection: `{ user, password }` for DIGEST-MD5, or `{ mechanism: "GSSAPI" }` for
    * Kerberos. Kerberos needs the npm package `kerberos` beside this one, even if the application is bundled. The
    * session opens only if the server accepts the credentials. While the KDC is unreachable, the client keeps trying.
+   *
+   * A function is called for each connection, so that a rotated password is used. If a server refuses its result,
+   * `connect` fails with `AUTH_FAILED`. Any later refusal is a failed attempt: it goes to `onConnectError`, and the
+   * client calls the function again. A refusal of fixed credentials ends the client, in the state `auth-failed`.
    */
-  readonly sasl?: SaslCredentials | undefined;
+  readonly sasl?: SaslCredentials | (() => SaslCredentials | Promise<SaslCredentials>) | undefined;
   /** TLS options of `node:tls`. A function is called for each connection, so that renewed certificates are used. */
   readonly tls?: ConnectionOptions | (() => ConnectionOptions | Promise<ConnectionOptions>) | undefined;
   /** The ACL of znodes that are created without one. Default: everybody may do everything. */
@@ -103,6 +107,11 @@ export type Servers = string | readonly string[] | (() => string | Promise<strin
  */
 const AUTH_BYTES_MAX = 65_536;
 
+const SASL: Rule = {
+  must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos',
+  allows: isSaslCredentials,
+};
+
 const CONNECT_RULES: OptionRules<ConnectOptions> = {
   sessionTimeoutMs: orNull(rules.integer(1, INT32_MAX)),
   connectTimeoutMs: orNull(rules.integer(1, INT32_MAX)),
@@ -113,10 +122,7 @@ const CONNECT_RULES: OptionRules<ConnectOptions> = {
   renewSession: orNull(rules.boolean),
   session: { must: "{ id: bigint, password: 16 bytes }, as another client's credentials are", allows: isSession },
   auth: { ...rules.array, must: "a list of { scheme, credentials }" },
-  sasl: {
-    must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos',
-    allows: isSaslCredentials,
-  },
+  sasl: { ...rules.either(SASL, rules.function), must: `${SASL.must}, or a function that returns one of them` },
   tls: { ...rules.either(rules.object, rules.function), must: "options of node:tls, or a function that returns them" },
   acl: rules.acl,
   retry: { ...rules.object, must: "{ retries, pauseMs, pauseMsMax }" },
@@ -151,17 +157,19 @@ export function sessionOptions(options: ConnectOptions): SessionOptions {
     replyBytesMax: options.replyBytesMax ?? 16 << 20,
     session: session === undefined ? undefined : { id: session.id, password: Uint8Array.from(session.password) },
     auth: auth.map((each) => authInfo(each?.scheme, each?.credentials)),
-    sasl,
-    tls: tls === undefined ? undefined : typeof tls === "function" ? () => tlsOptionsOf(tls) : () => tls,
+    sasl: typeof sasl === "function" ? () => resultOf("sasl", sasl, SASL) : sasl,
+    tls:
+      tls === undefined ? undefined : typeof tls === "function" ? () => resultOf("tls", tls, rules.object) : () => tls,
     retry: options.retry,
     onConnectError: options.onConnectError,
   };
 }
 
-/** Without this check, a function that returns nothing would give an unencrypted connection. */
-async function tlsOptionsOf(tls: () => ConnectionOptions | Promise<ConnectionOptions>): Promise<ConnectionOptions> {
-  const given = await tls();
-  checkArgument("The result of tls", given, rules.object);
+/** Without this check, a function that returns nothing would give an unencrypted or anonymous connection. */
+async function resultOf<T>(name: string, option: () => T | Promise<T>, rule: Rule): Promise<T> {
+  const given = await option();
+  // The message leaves the result out, since it may be a secret.
+  if (!rule.allows(given)) throw badArgument(`The result of ${name} must be ${rule.must}.`);
   return given;
 }
 

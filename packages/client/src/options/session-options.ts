@@ -20,7 +20,7 @@ export interface SessionOptions {
   readonly replyBytesMax: number;
   readonly session: SessionCredentials | undefined;
   readonly auth: readonly AuthInfo[];
-  readonly sasl: SaslCredentials | undefined;
+  readonly sasl: SaslCredentials | (() => Promise<SaslCredentials>) | undefined;
   readonly tls: (() => ConnectionOptions | Promise<ConnectionOptions>) | undefined;
   readonly retry: RetryPolicy | undefined;
   readonly onConnectError?: ((error: Error) => void) | undefined;

@@ -304,6 +304,16 @@ export class Search {
     });
   }
 
+  /** Waits for the result of an option's function. One that never comes must not end the search. */
+  private inTime<T>(option: string, result: T | Promise<T>): T | Promise<T> {
+    if (!(result instanceof Promise)) return result;
+    const ms = this.options.connectTimeoutMs;
+    return new Promise((resolve, reject) => {
+      const timer = this.environment.after(ms, () => reject(new Error(`${option} gave no result within ${ms} ms`)));
+      result.then(resolve, reject).finally(() => timer.stop());
+    });
+  }
+
   /** Resolves when the handshake with this server has succeeded. Otherwise rejects with the reason. */
   private async tryServer(host: Host, address: string, count: number): Promise<void> {
     const name = nameOf(host, address);
@@ -312,7 +322,9 @@ export class Search {
     // left.
     const limitMs = Math.max(ANSWER_MS_MIN, timeoutMs / Math.max(this.host.isGlobal ? 2 : 1, count));
     try {
-      const tls = await this.options.tls?.();
+      const { options } = this;
+      const tls = await this.inTime("tls", options.tls?.());
+      const sasl = typeof options.sasl === "function" ? await this.inTime("sasl", options.sasl()) : options.sasl;
       if (!this.host.needsServer) throw new Error(`${name} is not needed any more`);
       await new Promise<void>((resolve, reject) => {
         const socket = this.environment.dial(address, host, tls);
@@ -331,7 +343,6 @@ export class Search {
           for (const timer of timers) timer.stop();
           this.attempts.delete(connection);
         };
-        const { sasl } = this.options;
         const authenticator = sasl === undefined ? undefined : authenticatorOf(sasl, host.host);
         const handshake = new Handshake(this.host, connection, authenticator, () => {
           finish();

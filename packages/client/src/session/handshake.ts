@@ -15,7 +15,8 @@ export interface HandshakeHost {
   refused(): void;
   /** Called when the handshake is complete and the connection carries the session. */
   begin(connection: Connection, readOnly: boolean): void;
-  fail(state: "auth-failed", error: CoordinationError): void;
+  /** Called when authentication has failed, after the connection was ended. */
+  unauthenticated(error: CoordinationError): void;
 }
 
 export class Handshake {
@@ -110,7 +111,7 @@ export class Handshake {
     const { code } = serverError(err, "sasl", undefined, false);
     const error = new CoordinationError(code, `SASL: ${text}`, { operation: "sasl" });
     this.connection.end(error);
-    this.host.fail("auth-failed", error);
+    this.host.unauthenticated(error);
   }
 
   private finish(): void {
