@@ -202,9 +202,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
           expect(position).toBe(followed.length);
           followed.push(value);
         }
-      })().catch((error) => {
-        if (!isCoordinationError(error, "ABORTED")) throw error;
-      });
+      })();
       const acknowledged = new Map<number, string>();
       await Promise.all(
         writers.map(async (client, at) => {

@@ -100,7 +100,7 @@ const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Sto
     await begun.promise;
     return async () => {
       stop.abort();
-      await expect(running).rejects.toMatchObject({ code: "ABORTED" });
+      await running;
       await partitioner.close();
     };
   },

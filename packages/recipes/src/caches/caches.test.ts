@@ -359,8 +359,8 @@ it("a cache allows a wait for ready to be aborted, and can be closed before it i
   const controller = new AbortController();
   const changes = cache.changes({ signal: controller.signal });
   controller.abort(reason);
-  await expect(changes.next()).rejects.toMatchObject({ code: "ABORTED", cause: reason });
-  await expect(cache.changes({ signal: controller.signal }).next()).rejects.toMatchObject({ code: "ABORTED" });
+  expect(await changes.next()).toEqual({ done: true, value: undefined });
+  expect(await cache.changes({ signal: controller.signal }).next()).toEqual({ done: true, value: undefined });
   const waiting = cache.ready();
   await cache.close();
   await expect(waiting).rejects.toMatchObject({ code: "CLOSED" });

@@ -20,6 +20,7 @@ import { backgroundEmitter } from "../support/listeners.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
 import { problemsTo } from "../support/notify.ts";
 import { type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { isStop } from "../support/stopping.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { AtomicValue, type Versioned } from "./atomic-value.ts";
 
@@ -145,8 +146,7 @@ export class SharedValue<T> implements AsyncDisposable {
   }
 
   /**
-   * The value as it is now, and then each change. Ends when this is closed; throws `ABORTED` when the signal is
-   * aborted.
+   * The value as it is now, and then each change. Ends when this is closed or the signal is aborted.
    */
   async *changes(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Versioned<T>, void, undefined> {
     checkOptions("changes", options, SIGNAL_RULES);
@@ -154,7 +154,7 @@ export class SharedValue<T> implements AsyncDisposable {
     const bell = new Bell();
     this.listeners.add(bell.ring);
     try {
-      for (let last: Stat | undefined; this.state !== "closed"; ) {
+      for (let last: Stat | undefined; this.state !== "closed" && signal?.aborted !== true; ) {
         bell.reset();
         const { current } = this;
         if (this.seen?.stat.mzxid !== last?.mzxid) {
@@ -164,6 +164,8 @@ export class SharedValue<T> implements AsyncDisposable {
           await limit(`following ${this.path}`, { signal }, (limits) => bell.wait(limits));
         }
       }
+    } catch (error) {
+      if (!isStop(error, signal)) throw error;
     } finally {
       this.listeners.delete(bell.ring);
     }

@@ -82,13 +82,13 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("a leader latch ends an iterator with the reason when that is aborted or the client is closed", async () => {
+  it("a leader latch ends an iterator when that is aborted, and with the reason when the client is closed", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH);
     const controller = new AbortController();
     const next = one.changes({ signal: controller.signal }).next();
     controller.abort();
-    await expect(next).rejects.toMatchObject({ code: "ABORTED" });
+    expect(await next).toEqual({ done: true, value: undefined });
     await one.start();
     const changes = one.changes();
     expect((await changes.next()).value).toBe(one.lease);

@@ -152,17 +152,15 @@ export class LeaderLatch implements AsyncDisposable {
   /**
    * Yields a lease each time that this participant is elected, and undefined each time that it is deposed. If it leads
    * already, the first value is its lease. A reader that is slow to ask gets only the newest value. The iterator ends
-   * when the latch is closed, and throws any other error that ended the latch.
+   * when the latch is closed or the signal is aborted, and throws any other error that ended the latch.
    *
-   * @throws CoordinationError `ABORTED` if the signal is aborted; `CLOSED` if the client is closed …
+   * @throws CoordinationError `CLOSED` if the client is closed …
    */
   async *changes(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Lease | undefined, void, undefined> {
     checkOptions("changes", options, SIGNAL_RULES);
     const { signal } = options;
     let last: Lease | undefined;
-    for (;;) {
-      if (signal?.aborted === true)
-        throw new CoordinationError("ABORTED", `changes of ${this.path} was aborted`, { cause: signal.reason });
+    while (signal?.aborted !== true) {
       const { lease } = this;
       if (lease !== last) {
         last = lease;

@@ -162,11 +162,10 @@ describe("a leader selector", () => {
     const b = await selector(untilLost);
     const controller = new AbortController();
     const leading = a.run({ signal: controller.signal });
-    leading.catch(() => {});
     await expect.poll(() => a.isLeader).toBe(true);
     await expect(b.run({ timeoutMs: 50 })).rejects.toMatchObject({ code: "TIMEOUT" });
     controller.abort();
-    await expect(leading).rejects.toMatchObject({ code: "ABORTED" });
+    await leading;
     await world.expectNothingLeft(PATH);
   });
 

@@ -21,6 +21,7 @@ import type { Leftovers } from "../support/leftovers.ts";
 import { type Hold, holdOf, lossOf } from "../support/lock-lease.ts";
 import { problemsTo } from "../support/notify.ts";
 import { hasTemporaryCause, type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
+import { runUntilStopped } from "../support/stopping.ts";
 import { contend, type Queue } from "../support/ticket.ts";
 import { Patience } from "../support/waiter-load-shedding.ts";
 import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
@@ -106,11 +107,12 @@ export class LeaderSelector implements AsyncDisposable {
   /**
    * Queues, leads, and resolves when `lead` has returned; with `autoRequeue`, when the selector has been closed. May be
    * called again after that. `timeoutMs` and `signal` limit the whole call. If they end it while `lead` runs, the lease
-   * is aborted, and the call waits for `lead` to return.
+   * is aborted, and the call waits for `lead` to return. After an abort of `signal` it resolves, also if this
+   * participant has never led.
    *
    * @throws What `lead` throws, though with `autoRequeue` only a lasting error while its lease was good.
    *   Without `autoRequeue`, {@link LeaseLostError} if `lead` returns after its lease was lost.
-   *   CoordinationError `TIMEOUT`, `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH`
+   *   CoordinationError `TIMEOUT`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH`
    *   … if its first attempt to queue is refused; `BAD_ARGUMENTS` if the selector runs already.
    */
   run(options: WaitOptions = {}): Promise<void> {
@@ -120,7 +122,8 @@ export class LeaderSelector implements AsyncDisposable {
     // With `autoRequeue` a timeout is the planned end of the run, and says nothing about the load.
     const patience = this.autoRequeue ? undefined : new Patience();
     const campaign = (signal: AbortSignal) => this.campaign(signal, patience);
-    const running = limit(`running for ${this.path}`, options, campaign, WAIT_RULES, patience).finally(() => {
+    const limited = limit(`running for ${this.path}`, options, campaign, WAIT_RULES, patience);
+    const running = runUntilStopped(options?.signal, limited).finally(() => {
       this.running = undefined;
     });
     this.running = running;

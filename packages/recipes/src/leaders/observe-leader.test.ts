@@ -125,13 +125,15 @@ it("an observer survives a broken connection and an expired session", async () =
   expect((await next).value?.id).toBe("c");
 });
 
-it.each(["ABORTED", "CLOSED"])("an observer that waits ends with %s, and leaves no watch", async (code) => {
+it.each(["its signal", "its client"])("an observer that waits ends with %s, and leaves no watch", async (cause) => {
   const { world, zk, stop, leaders } = await open();
   await leaders.next();
-  const ended = expect(leaders.next()).rejects.toMatchObject({ code });
-  if (code === "ABORTED") stop.abort();
+  const ended = Promise.allSettled([leaders.next()]);
+  if (cause === "its signal") stop.abort();
   else await zk.close();
-  await ended;
+  expect(await ended).toMatchObject([
+    cause === "its signal" ? { value: { done: true } } : { reason: { code: "CLOSED" } },
+  ]);
   await world.expectNothingLeft();
 });
 

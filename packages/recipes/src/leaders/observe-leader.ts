@@ -6,13 +6,14 @@ import { checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { contender } from "../support/contenders.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { Recovery } from "../support/recovery.ts";
+import { isStop } from "../support/stopping.ts";
 import { REVOKE } from "../support/ticket.ts";
 import { childPath, inOrder } from "../support/ticket-names.ts";
 import { limit } from "../support/waiting.ts";
 import type { Participant } from "./participants.ts";
 
 export interface ObserveLeaderOptions {
-  /** Aborting it ends the iterator with `ABORTED`. */
+  /** Aborting it ends the iterator without an error. */
   readonly signal?: AbortSignal | undefined;
   /** Whether a leader is yielded again when it changes its `id` with `proclaim`. Its `token` stays. Default false. */
   readonly followData?: boolean | undefined;
@@ -39,7 +40,7 @@ const OBSERVE_RULES: OptionRules<ObserveLeaderOptions> = {
  * - **A connection breaks, the session expires:** nothing is yielded until the servers answer again. The last leader
  *   may be out of date meanwhile. A leader is the one that the servers see, which may not have noticed it yet.
  *
- * @throws CoordinationError `ABORTED`; `CLOSED` if the client is closed; `NO_AUTH` if the first read is refused.
+ * @throws CoordinationError `CLOSED` if the client is closed; `NO_AUTH` if the first read is refused.
  */
 export function observeLeader(
   client: Client,
@@ -72,6 +73,8 @@ async function* leaders(client: Client, path: string, { signal, followData, onPr
         leader = await read();
       } while (leader?.token === last?.token && !(followData && isProclaimed(leader, last)));
     }
+  } catch (error) {
+    if (!isStop(error, signal)) throw error;
   } finally {
     watcher.unwatchAllBut(undefined);
   }

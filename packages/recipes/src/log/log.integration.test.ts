@@ -384,10 +384,9 @@ describe("giving up", () => {
     const aborter = new AbortController();
     const tail = log.tail("next", { signal: aborter.signal });
     const next = tail.next();
-    next.catch(() => {});
     await one.sync();
     aborter.abort("enough");
-    await expect(next).rejects.toMatchObject({ code: "ABORTED", cause: "enough" });
+    expect(await next).toEqual({ done: true, value: undefined });
     const { eventsReceived } = one.stats;
     await log.append("b");
     await one.sync();

@@ -36,6 +36,7 @@ import { encodeWith, jsonCodec } from "../support/codec.ts";
 import { exactText, parseExact } from "../support/json.ts";
 import { warn } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
+import { isStop } from "../support/stopping.ts";
 import { abortable, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { Appender } from "./appender.ts";
 import { LogFencedError, LogTruncatedError } from "./errors.ts";
@@ -292,6 +293,7 @@ export class Log<T = unknown> {
             this.reader.readFrom(start, readAhead, head, signal),
           );
           for (const entry of page) {
+            options.signal?.throwIfAborted();
             at = entry.position + 1;
             yield entry;
           }
@@ -299,6 +301,8 @@ export class Log<T = unknown> {
         }
         await limit(what, waiting, (signal) => bell.wait(signal));
       }
+    } catch (error) {
+      if (!isStop(error, options.signal)) throw error;
     } finally {
       unwatch(this.client, this.layout.head, bell.ring);
     }

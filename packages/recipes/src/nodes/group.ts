@@ -129,8 +129,9 @@ export class GroupMember implements AsyncDisposable {
       await using changes = group.changes({ signal });
       await Promise.all([node.ready({ signal }), group.ready({ signal })]);
       while (!group.members().has(id)) {
-        if ((await changes.next()).done === true)
-          throw new CoordinationError("CLOSED", `${group.path} is not followed any more`);
+        const { done } = await changes.next();
+        signal.throwIfAborted();
+        if (done === true) throw new CoordinationError("CLOSED", `${group.path} is not followed any more`);
       }
     });
   }

@@ -205,7 +205,7 @@ it("a partitioner gives the share up when the work on it fails, and when it is a
     },
     { signal: controller.signal },
   );
-  await expect(aborted).rejects.toMatchObject({ code: "ABORTED" });
+  await aborted;
 });
 
 it("a partitioner keeps its items until the work on them has ended, also when it is closed", async () => {

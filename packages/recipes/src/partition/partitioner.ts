@@ -27,6 +27,7 @@ import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
 import { problemsTo } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
+import { runUntilStopped } from "../support/stopping.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { abortable, aborted, about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { Claims } from "./claims.ts";
@@ -239,10 +240,10 @@ export class SetPartitioner implements AsyncDisposable {
 
   /**
    * Works on one share after the other. Calls `work` for each share, with the share and its token last, and gives the
-   * share up when its signal is aborted and `work` has ended. Returns when the partitioner is closed. `close` waits for
-   * `work` to end, so `work` must not wait for `close`.
+   * share up when its signal is aborted and `work` has ended. Resolves when the partitioner is closed or `signal` is
+   * aborted, after `work` has ended. `close` waits for `work` too, so `work` must not wait for `close`.
    *
-   * @throws what `work` throws; the error that the member failed with; `ABORTED`. The share has been given up then.
+   * @throws what `work` throws; the error that the member failed with. The share has been given up then.
    */
   async run(
     work: (items: readonly string[], signal: AbortSignal, share: Share) => Promise<void>,
@@ -250,7 +251,13 @@ export class SetPartitioner implements AsyncDisposable {
   ): Promise<void> {
     checkArgument("work", work, rules.function);
     checkOptions("run", options, SIGNAL_RULES);
-    const { signal } = options;
+    await runUntilStopped(options.signal, this.workOnShares(work, options.signal));
+  }
+
+  private async workOnShares(
+    work: Parameters<SetPartitioner["run"]>[0],
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
     while (this.current !== "closed") {
       let share: Share;
       try {

@@ -2,7 +2,7 @@
  * Broadcasts changes to many readers. Each reader has its own iterator with a bounded buffer, and gets a `resync` where
  * changes were dropped.
  */
-import { CoordinationError, checkOptions, type OptionRules, offAbort, onAbort } from "@rookery/client";
+import { checkOptions, type OptionRules, offAbort, onAbort } from "@rookery/client";
 import { POSITIVE_INTEGER, SIGNAL_RULES } from "./checks.ts";
 import { warn } from "./notify.ts";
 
@@ -12,7 +12,7 @@ export interface ChangesOptions {
    * integer, default 1024.
    */
   readonly bufferMax?: number | undefined;
-  /** Aborting it ends the iterator with `ABORTED`. */
+  /** Aborting it ends the iterator without an error. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -107,7 +107,7 @@ export class Changes<T> implements AsyncIterableIterator<T | ResyncChange>, Asyn
   private readonly abort = () => {
     this.buffer = [];
     this.head = 0;
-    this.finish(new CoordinationError("ABORTED", "the changes were aborted", { cause: this.signal?.reason }));
+    this.finish();
   };
 
   /** An error is thrown once. After that, the iterator has ended. */

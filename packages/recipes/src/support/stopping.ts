@@ -16,15 +16,3 @@ export async function runUntilStopped(signal: AbortSignal | undefined, work: Pro
     if (!isStop(error, signal)) throw error;
   }
 }
-
-/** The values of `source`, which are done when the abort of `signal` ends it. */
-export async function* yieldUntilStopped<T>(
-  signal: AbortSignal | undefined,
-  source: AsyncIterable<T>,
-): AsyncGenerator<T, void, undefined> {
-  try {
-    yield* source;
-  } catch (error) {
-    if (!isStop(error, signal)) throw error;
-  }
-}
