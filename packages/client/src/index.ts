@@ -28,6 +28,7 @@ export {
   Transaction,
   TransactionError,
 } from "./calls/transaction.ts";
+export { asOneCall } from "./calls/write-tally.ts";
 export {
   Client,
   connect,

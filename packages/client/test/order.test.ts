@@ -3,7 +3,16 @@ import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { FakeServer, writeStat } from "@rookery/testkit/fake-server";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { type CallOptions, type Client, type ConnectOptions, connect, Permission, retry } from "../src/index.ts";
+import {
+  type CallOptions,
+  type Client,
+  type ConnectOptions,
+  connect,
+  isTransient,
+  Permission,
+  type RetryOptions,
+  retry,
+} from "../src/index.ts";
 import { untilState } from "./support.ts";
 
 let server: TestServer;
@@ -129,6 +138,55 @@ describe.each(Object.entries(WRITES))("%s whose reply is lost", (name, act) => {
     await zk.exists("/old");
     expect(zk.stats.callsSent - before).toBe(1);
   });
+});
+
+describe("retry of a function that fails in a read", () => {
+  /** Runs `before` and then a read, whose first reply is lost. */
+  async function retried(zk: Client, before: () => Promise<unknown>, options?: RetryOptions) {
+    let tries = 0;
+    const act = async () => {
+      await before();
+      if (tries++ === 0) void server.loseNextReply({ opcode: OpCode.getChildren2 });
+      await zk.getChildren("/");
+    };
+    const [told] = await Promise.allSettled([retry(act, options)]);
+    return { told, tries };
+  }
+  const REPEATED = { told: { status: "fulfilled" }, tries: 2 };
+  const REFUSED = { told: { reason: { code: "CONNECTION_LOSS", outcome: "unknown" } }, tries: 1 };
+
+  it.each(Object.entries(WRITES))("retry does not repeat %s, also in a nested retry", async (_, write) => {
+    const [zk, other] = await Promise.all([open(), open()]);
+    expect(await retried(zk, () => write(zk))).toMatchObject(REFUSED);
+    expect(await retried(zk, () => retry(() => write(other)))).toMatchObject(REFUSED);
+  });
+
+  it("retry does not repeat a write that was not awaited, or whose error was caught", async () => {
+    const zk = await open();
+    expect(await retried(zk, async () => void zk.set("/old", "1").catch(() => {}))).toMatchObject(REFUSED);
+    void server.loseNextReply({ opcode: OpCode.setData });
+    expect(await retried(zk, () => zk.set("/old", "1").catch(() => {}))).toMatchObject(REFUSED);
+  });
+
+  it("retry repeats a try whose writes were refused or changed nothing", async () => {
+    const zk = await open();
+    const writes = () => [zk.create("/old"), zk.transaction().delete("/none").commit(), zk.ensurePath("/old")];
+    expect(await retried(zk, () => Promise.allSettled(writes()))).toMatchObject(REPEATED);
+  });
+
+  it("retry repeats a try beside the writes of others, and one with when: isTransient", async () => {
+    const zk = await open();
+    const written = zk.sync().then(() => Promise.all([zk.set("/old", "1"), retry(() => zk.set("/old", "2"))]));
+    expect(await retried(zk, () => written)).toMatchObject(REPEATED);
+    expect(await retried(zk, () => zk.set("/old", "1"), { when: isTransient })).toMatchObject(REPEATED);
+  });
+});
+
+it("a call that is lost under a lease says that the lease goes on", async () => {
+  const zk = await open();
+  zk.relyOnSession(() => {});
+  void server.loseNextReply({ opcode: OpCode.getData });
+  await expect(zk.get("/old")).rejects.toThrow("A lease survives a reconnect");
 });
 
 it.each([

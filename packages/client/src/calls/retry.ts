@@ -1,10 +1,11 @@
 /** Retries a call after a transient failure. */
 
 import { isPromise } from "node:util/types";
-import { type CoordinationErrorCode, isCoordinationError } from "../errors.ts";
+import { CoordinationError, type CoordinationErrorCode, isCoordinationError } from "../errors.ts";
 import { checkArgument, checkOptions, INT32_MAX, type OptionRules, rules } from "../options/validation.ts";
 import type { RetryPolicy } from "../types.ts";
 import { offAbort, onAbort } from "./aborts.ts";
+import { asTry } from "./write-tally.ts";
 
 export interface RetryOptions {
   /** How many tries may follow the first, an integer from 0. Default 5; `Infinity` for as long as the signal allows. */
@@ -15,8 +16,8 @@ export interface RetryOptions {
   readonly pauseMsMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   /**
-   * Decides which errors are worth another try. By default those are the errors that {@link isTransient} names, except
-   * for a write that may have been applied (`outcome` is `unknown`). Give `isTransient` only if `act` finds out what
+   * Decides which errors are worth another try. By default those are the errors that {@link isTransient} names, unless
+   * the try has written or may have (`outcome` is `unknown`). Give `isTransient` only if `act` finds out what
    * the try before it did.
    */
   readonly when?: ((error: unknown) => boolean) | undefined;
@@ -55,9 +56,22 @@ function isSafeToRepeat(error: unknown): boolean {
   return isCoordinationError(error, ...TRANSIENT) && error.outcome !== "unknown";
 }
 
+/** Gives a transient error the outcome `unknown` if an earlier step of the try has written. */
+async function withOutcomeOfTry<T>(act: () => Promise<T>): Promise<T> {
+  const tally = { writes: 0 };
+  try {
+    return await asTry(tally, act);
+  } catch (error) {
+    if (tally.writes === 0 || !isSafeToRepeat(error)) throw error;
+    const text = "retry does not repeat a try that has written: retry the later steps alone, or pass when: isTransient";
+    const { code, message, operation, path } = error as CoordinationError;
+    throw new CoordinationError(code, `${message}; ${text}`, { operation, path, outcome: "unknown", cause: error });
+  }
+}
+
 /**
- * Runs `act` until it succeeds or fails permanently. A write whose outcome is unknown is not repeated: its error is
- * thrown. Each try runs all of `act`, so let its write be its last step.
+ * Runs `act` until it succeeds or fails permanently. A try that has written through a client or a recipe, or may have,
+ * is not repeated: its error is thrown, with the outcome `unknown`. Other effects of `act` are repeated.
  *
  * @throws What `act` threw last; `signal`'s reason if it is aborted before a try; CoordinationError `BAD_ARGUMENTS`.
  */
@@ -68,7 +82,7 @@ export async function retry<T>(act: (attempt: number) => Promise<T>, options: Re
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
     try {
-      return await act(attempt);
+      return await (when === isSafeToRepeat ? withOutcomeOfTry(() => act(attempt)) : act(attempt));
     } catch (error) {
       if (attempt >= retries) throw error;
       // A promise is truthy, whatever it resolves with.
@@ -81,6 +95,7 @@ export async function retry<T>(act: (attempt: number) => Promise<T>, options: Re
 
 export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
     const done = () => {
       clearTimeout(timer);
       if (signal !== undefined) offAbort(signal, abort);

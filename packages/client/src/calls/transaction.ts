@@ -1,6 +1,7 @@
 /**
  * Several writes in one request, which are applied together or not at all; or several reads from one consistent state.
  */
+
 import { type MultiOperation, type MultiResult, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { multiResponse } from "@rookery/protocol/internal";
 import { CoordinationError, isCoordinationError, recogniseCopies, serverError } from "../errors.ts";
@@ -25,6 +26,7 @@ import type {
 import type { Request } from "./call.ts";
 import { resultOf } from "./replies.ts";
 import { requestOf } from "./requests.ts";
+import { asOneCall } from "./write-tally.ts";
 
 /** The error of a transaction. Nothing was applied. `index` is the position of the operation that failed, from 0. */
 export class TransactionError extends CoordinationError {
@@ -114,6 +116,10 @@ export class Transaction<Results extends readonly unknown[] = []> {
   /** @throws TransactionError with the code of the operation that failed. Nothing was applied then. */
   async commit(options?: CallOptions): Promise<Results> {
     checkCall("commit", options, CALL_RULES);
+    return asOneCall(() => this.send(options));
+  }
+
+  private async send(options: CallOptions | undefined): Promise<Results> {
     const { host } = this;
     // Operations that are added later do not belong to this commit.
     const operations = [...this.operations];
