@@ -9,8 +9,8 @@ import type { CachedNode, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { detached } from "../support/async-context.ts";
-import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { afterSync, ifExists, limitsOf } from "../support/calls.ts";
+import { awaitCleanUp, CLEAN_UP_MS, NO_TIMEOUT } from "../support/await-clean-up.ts";
+import { ifExists, limitsOf } from "../support/calls.ts";
 import {
   CODEC,
   checkRecipe,
@@ -28,6 +28,7 @@ import { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
 import { withBackgroundWrite } from "../support/multi-step-outcome.ts";
 import { notify, reportProblem } from "../support/notify.ts";
+import { isRunning, readOnceInOrder, removeInOrder, runSerially } from "../support/run-serially.ts";
 import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
 import { type InstanceCodec, jsonInstances, type ServiceInstance } from "./instance.ts";
 import { roundRobin, type Strategy } from "./strategies.ts";
@@ -54,6 +55,11 @@ export interface DiscoveryEvents {
    * id.
    */
   problem: [problem: InstanceProblem];
+}
+
+interface Registration<Payload> {
+  instance: ServiceInstance<Payload>;
+  readonly node: PersistentNode;
 }
 
 /** How many reads a query has under way at a time. */
@@ -94,10 +100,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   private readonly client: Client;
   private readonly codec: InstanceCodec<Payload>;
   private readonly leftovers = new Leftovers();
-  private readonly registered = new Map<
-    string,
-    { instance: ServiceInstance<Payload>; readonly node: PersistentNode }
-  >();
+  private readonly registered = new Map<string, Registration<Payload>>();
   private readonly open = new Set<AsyncDisposable>();
   private isClosed = false;
 
@@ -129,17 +132,31 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
       throw new CoordinationError("BAD_ARGUMENTS", "instances of type DYNAMIC_SEQUENTIAL cannot be registered.", {
         path,
       });
+    const data = encodeWith(this.codec, instance);
+    await limit(`registering ${path}`, options, (signal) =>
+      runSerially(this.client, this.path, signal, () => this.registerNow(instance, path, data, signal)),
+    );
+  }
+
+  private async registerNow(
+    instance: ServiceInstance<Payload>,
+    path: string,
+    data: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { name, id, serviceType } = instance;
+    this.checkOpen();
     if (this.registered.has(path))
       throw new CoordinationError("BAD_ARGUMENTS", `${name} ${id} is registered already: update it.`, { path });
     const node = new PersistentNode(this.client, path, {
-      data: encodeWith(this.codec, instance),
+      data,
       mode: serviceType === "DYNAMIC" ? "ephemeral" : "persistent",
       foreign: "replace",
     });
     node.events.on("problem", (error) => reportProblem(this.events, { path, error }, error));
     this.registered.set(path, { instance, node });
     try {
-      await node.ready(options);
+      await node.ready({ signal });
     } catch (error) {
       this.registered.delete(path);
       // The znode is deleted as soon as there is a connection.
@@ -157,17 +174,30 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   async update(instance: ServiceInstance<Payload>, options: WaitOptions = {}): Promise<void> {
     checkArgument("instance", instance, rules.object);
     checkWait("update", options);
-    const { name, id, serviceType } = instance;
-    const entry = this.registered.get(this.pathOf(name, id));
+    const path = this.pathOf(instance.name, instance.id);
+    const data = encodeWith(this.codec, instance);
+    await limit(`updating ${path}`, options, async (signal) => {
+      const { stored } = await runSerially(this.client, this.path, signal, async () => {
+        const entry = this.entryOf(instance, path);
+        entry.instance = instance;
+        const stored = entry.node.setData(data, { signal });
+        // An instance that is refused or replaced may wait for ever, and must not hold up later calls.
+        await Promise.race([stored, entry.node.settled()]);
+        return { stored };
+      });
+      await stored;
+    });
+  }
+
+  private entryOf({ name, id, serviceType }: ServiceInstance<Payload>, path: string): Registration<Payload> {
+    const entry = this.registered.get(path);
     if (entry === undefined) throw new CoordinationError("BAD_ARGUMENTS", `${name} ${id} is not registered here.`);
     if (entry.instance.serviceType !== serviceType)
       throw new CoordinationError(
         "BAD_ARGUMENTS",
         `${name} ${id} is ${entry.instance.serviceType}: register it again.`,
       );
-    const data = encodeWith(this.codec, instance);
-    entry.instance = instance;
-    await entry.node.setData(data, options);
+    return entry;
   }
 
   /**
@@ -179,9 +209,19 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
     checkWait("unregister", options);
     const { name, id } = instance;
     const path = this.pathOf(name, id);
-    const entry = this.registered.get(path);
-    this.registered.delete(path);
-    await entry?.node.close(options);
+    const { client, registered } = this;
+    const isQueued = isRunning(client, this.path);
+    const staysWithoutSession = (registered.get(path)?.instance.serviceType ?? "DYNAMIC") !== "DYNAMIC";
+    const removed = removeInOrder(client, this.path, async () => {
+      const entry = registered.get(path);
+      registered.delete(path);
+      await entry?.node.close(options);
+    });
+    if (!isQueued) return removed;
+    // The wait for earlier calls has the limits that `close` of the node has.
+    const what = `unregistering ${path}`;
+    if (!staysWithoutSession) return awaitCleanUp(client, what, options, removed);
+    return withBackgroundWrite(within(what, { ...options, timeoutMs: options.timeoutMs ?? CLEAN_UP_MS }, removed));
   }
 
   /** The names of all services, sorted. */
@@ -214,7 +254,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   async find(name: string, id: string, options: CallLimit = {}): Promise<ServiceInstance<Payload> | undefined> {
     checkWait("find", options);
     const path = this.pathOf(name, id);
-    return afterSync(this.client, limitsOf(options), () => this.read(path, options));
+    return readOnceInOrder(this.client, this.path, options, (limits) => this.read(path, limits));
   }
 
   private async read(path: string, options: CallLimit): Promise<ServiceInstance<Payload> | undefined> {
@@ -274,10 +314,10 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   }
 
   private async childrenOf(path: string, options: CallLimit): Promise<string[]> {
-    checkWait(`reading ${path}`, options);
     const { client } = this;
-    const limits = limitsOf(options);
-    const found = await afterSync(client, limits, () => ifExists(client.getChildren(path, limits)));
+    const found = await readOnceInOrder(client, this.path, options, (limits) =>
+      ifExists(client.getChildren(path, limits)),
+    );
     return [...(found?.children ?? [])].sort();
   }
 }

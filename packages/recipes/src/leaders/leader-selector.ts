@@ -11,6 +11,7 @@ import {
   onAbort,
   rules,
 } from "@rookery/client";
+import { captureContext, type InContext } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT, whileConnected } from "../support/await-clean-up.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
@@ -72,6 +73,7 @@ export class LeaderSelector implements AsyncDisposable {
   private readonly closing = new AbortController();
   private readonly terms = new ShortTerms();
   private hold: Hold | undefined;
+  private inCaller: InContext | undefined;
   private running: Promise<void> | undefined;
 
   constructor(
@@ -121,10 +123,13 @@ export class LeaderSelector implements AsyncDisposable {
     if (this.closing.signal.aborted) return Promise.reject(this.closedError());
     // With `autoRequeue` a timeout is the planned end of the run, and says nothing about the load.
     const patience = this.autoRequeue ? undefined : new Patience();
+    // For `retry`, the writes of `lead` must count whatever error ends this call.
+    this.inCaller = captureContext();
     const campaign = (signal: AbortSignal) => this.campaign(signal, patience);
     const limited = limit(`running for ${this.path}`, options, campaign, WAIT_RULES, patience);
     const running = runUntilStopped(options?.signal, limited).finally(() => {
       this.running = undefined;
+      this.inCaller = undefined;
     });
     this.running = running;
     return running;
@@ -226,7 +231,7 @@ export class LeaderSelector implements AsyncDisposable {
     try {
       checkDeadline(signal);
       if (hold.signal.aborted) return false;
-      await this.terms.measure(() => this.lead(hold));
+      await this.terms.measure(() => (this.inCaller as InContext)(() => this.lead(hold)));
     } catch (error) {
       if (!(this.autoRequeue && hold.signal.aborted)) throw error;
     } finally {

@@ -3,7 +3,7 @@
  * queue.
  */
 
-import { type Client, checkArgument, isCoordinationError, type OptionRules, rules } from "@rookery/client";
+import { asOneCall, type Client, checkArgument, isCoordinationError, type OptionRules, rules } from "@rookery/client";
 import { whileConnected } from "../support/await-clean-up.ts";
 import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
@@ -143,14 +143,16 @@ export async function withLease<L extends Lease, T>(
   const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options ?? {};
   const endMs = endOf(timeoutMs);
   let lease: L;
+  // For `retry`, only the work's own writes count.
+  const release = () => asOneCall(() => lease.release(), "none");
   for (let left = options; ; ) {
-    lease = await acquire(left);
+    lease = await asOneCall(() => acquire(left), "none");
     // Other holders may have worked since the grant. So nothing is awaited between this check and `act`.
     const leftMs = Math.ceil(endMs - performance.now());
     // mutation: work-in-time
     const isLate = leftMs <= 0;
     if (!isLate && !lease.signal.aborted) break;
-    lease.release().catch(() => {});
+    release().catch(() => {});
     if (isLate) throw timeoutError(`acquiring ${path}`, timeoutMs, path);
     if (Number.isFinite(leftMs)) left = { ...options, signal, timeoutMs: leftMs };
   }
@@ -161,7 +163,7 @@ export async function withLease<L extends Lease, T>(
     result = await act(Object.assign(lease, { workSignal: work?.signal ?? lease.signal }));
   } finally {
     const lost = lease.signal.aborted;
-    const released = lease.release();
+    const released = release();
     unfollow?.();
     if (lost) released.catch(() => {});
     else await whileConnected(client, released, signal);

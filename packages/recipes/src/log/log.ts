@@ -28,7 +28,7 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { type Client, CoordinationError, checkArgument, checkOptions, rules } from "@rookery/client";
+import { asOneCall, type Client, CoordinationError, checkArgument, checkOptions, rules } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
 import { retryTransient, unwatch, upToDate } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
@@ -45,6 +45,7 @@ import { ID_BYTES, isCount, Layout, type WriterState } from "./layout.ts";
 import {
   APPEND_RULES,
   type AppendOptions,
+  BOUNDS_RULES,
   checkStart,
   type Fencing,
   LEASE,
@@ -100,8 +101,8 @@ export class Log<T = unknown> {
   private readonly reader: EntryReader<T>;
   private readonly appender: Appender;
   private readonly truncator: Truncator;
-  /** Resolves when all appends so far have ended. */
-  private appended: Promise<unknown> = Promise.resolve();
+  /** Resolves when all writes so far have ended. */
+  private written: Promise<unknown> = Promise.resolve();
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
   constructor(client: Client, path: string, options: LogOptions<T> = {}) {
@@ -175,10 +176,13 @@ export class Log<T = unknown> {
       const appending = limit(
         about(this.client, "appending to", this.path),
         { timeoutMs, signal: given.signal },
-        (signal) => this.appender.enqueue({ id, payloads, bytes, token: lease?.token, sequence }, signal),
+        (signal) =>
+          asOneCall(
+            () => this.appender.enqueue({ id, payloads, bytes, token: lease?.token, sequence }, signal),
+            "write",
+          ),
       );
-      this.appended = Promise.allSettled([this.appended, appending]).then(() => {});
-      return await appending;
+      return await this.asEarlier(appending);
     } finally {
       unfollow();
     }
@@ -192,7 +196,7 @@ export class Log<T = unknown> {
    */
   async fence(lease: Fencing, options: WaitOptions = {}): Promise<void> {
     checkArgument("lease", lease, LEASE);
-    await limit(about(this.client, "fencing", this.path), options, (signal) =>
+    await this.changeInOrder("fencing", options, (signal) =>
       this.heads.change(signal, (head) => {
         if (head.fence > lease.token) throw new LogFencedError(this.path, lease.token, head.fence);
         return head.fence === lease.token ? undefined : { ...head, fence: lease.token };
@@ -219,20 +223,19 @@ export class Log<T = unknown> {
    */
   async truncateBefore(position: number, options: WaitOptions = {}): Promise<number> {
     if (!isCount(position)) throw badArgument(`The position is ${String(position)}: it must be an integer from 0.`);
-    return limit(about(this.client, "truncating", this.path), options, (signal) =>
-      this.truncator.truncate(() => position, signal),
-    );
+    return this.changeInOrder("truncating", options, (signal) => this.truncator.truncate(() => position, signal));
   }
 
   /** Truncates the log by the option `retention`, now. Resolves with the first position after that. */
   async applyRetention(options: WaitOptions = {}): Promise<number> {
-    return limit(about(this.client, "truncating", this.path), options, (signal) => this.truncator.retain(signal));
+    return this.changeInOrder("truncating", options, (signal) => this.truncator.retain(signal));
   }
 
   // ── Reading ────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Where the log begins and ends. */
   async bounds(options: WaitOptions = {}): Promise<LogBounds> {
+    checkOptions("bounds", options, BOUNDS_RULES);
     return limit(about(this.client, "reading", this.path), options, async (signal) => {
       const head = await this.readInOrder(signal, () => this.heads.read(signal));
       return { first: head?.first ?? 0, next: head?.next ?? 0 };
@@ -308,9 +311,26 @@ export class Log<T = unknown> {
     }
   }
 
-  /** Reads the current state, after this object's earlier appends. */
+  /** Makes later reads and changes wait for a write. */
+  private asEarlier<R>(write: Promise<R>): Promise<R> {
+    this.written = Promise.allSettled([this.written, write]).then(() => {});
+    return write;
+  }
+
+  /** Changes the log's bounds or its fence, after this object's earlier writes. */
+  private changeInOrder<R>(
+    verb: string,
+    options: WaitOptions,
+    change: (signal: AbortSignal) => Promise<R>,
+  ): Promise<R> {
+    const { written } = this;
+    const act = (signal: AbortSignal) => abortable(written, signal).then(() => change(signal));
+    return this.asEarlier(limit(about(this.client, verb, this.path), options, act));
+  }
+
+  /** Reads the current state, after this object's earlier writes. */
   private async readInOrder<R>(signal: AbortSignal, read: () => Promise<R>): Promise<R> {
-    await abortable(this.appended, signal);
+    await abortable(this.written, signal);
     return upToDate(this.client, signal, read);
   }
 

@@ -1,5 +1,6 @@
 import { type Acl, type OptionRules, type Rule, rules, type Zxid } from "@rookery/client";
 import { badArgument, CODEC, SIGNAL_RULES } from "../support/checks.ts";
+import { onlyValue } from "../support/contender-options.ts";
 import { WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { LogFencedError } from "./errors.ts";
 import { isCount } from "./layout.ts";
@@ -133,7 +134,11 @@ export const LEASE: Rule = {
   allows: (value) => typeof Object(value).token === "bigint",
 };
 export const APPEND_RULES: OptionRules<AppendOptions> = { ...WAIT_RULES, lease: LEASE, sequence: rules.integer(0) };
-export const READ_RULES: OptionRules<ReadOptions> = { ...WAIT_RULES, limit: rules.integer(1) };
+export const BOUNDS_RULES = {
+  ...WAIT_RULES,
+  sync: onlyValue(true, "Every read now shows all earlier appends. Use tail to read without a sync"),
+};
+export const READ_RULES: OptionRules<ReadOptions> = { ...BOUNDS_RULES, limit: rules.integer(1) };
 export const TAIL_RULES: OptionRules<TailOptions> = { ...SIGNAL_RULES, readAhead: rules.integer(1, READ_AHEAD_MAX) };
 
 export function checkStart(from: LogStart): void {

@@ -7,11 +7,12 @@ import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { afterSync, ifExists, limitsOf } from "../support/calls.ts";
+import { ifExists, limitsOf } from "../support/calls.ts";
 import { checkRecipe, NAME, POSITIVE_INTEGER, WITHOUT_ACL } from "../support/checks.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { withBackgroundWrite } from "../support/multi-step-outcome.ts";
+import { isRunning, readOnceInOrder, removeInOrder, runSerially } from "../support/run-serially.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
 import { PersistentNode } from "./persistent-node.ts";
@@ -189,6 +190,12 @@ export class Party implements AsyncDisposable {
    */
   async join(options: WaitOptions = {}): Promise<void> {
     checkWait("join", options);
+    await limit(`joining ${this.path}`, options, (signal) =>
+      runSerially(this.client, this.path, signal, () => this.joinNow(signal)),
+    );
+  }
+
+  private async joinNow(signal: AbortSignal): Promise<void> {
     if (this.node === undefined) {
       const name = `${crypto.randomUUID().replaceAll("-", "")}${PARTY}`;
       const path = this.path === "/" ? `/${name}` : `${this.path}/${name}`;
@@ -196,9 +203,9 @@ export class Party implements AsyncDisposable {
     }
     const { node } = this;
     try {
-      await node.ready(options);
+      await node.ready({ signal });
     } catch (error) {
-      if (this.node === node) this.node = undefined;
+      this.node = undefined;
       // The znode is deleted as soon as there is a connection.
       this.leftovers.remove(() => node.close(NO_TIMEOUT));
       throw error;
@@ -210,6 +217,13 @@ export class Party implements AsyncDisposable {
    * then deleted with the session. Does nothing if it has not joined.
    */
   async leave(): Promise<void> {
+    const { client, path } = this;
+    const isQueued = isRunning(client, path);
+    const left = removeInOrder(client, path, () => this.leaveNow());
+    await (isQueued ? awaitCleanUp(client, `leaving ${path}`, undefined, left) : left);
+  }
+
+  private async leaveNow(): Promise<void> {
     const { node } = this;
     this.node = undefined;
     const gone = Promise.all([node?.close(NO_TIMEOUT), this.leftovers.allRemoved()]);
@@ -236,10 +250,8 @@ export class Party implements AsyncDisposable {
   }
 
   private async names(options: WaitOptions): Promise<string[]> {
-    checkWait(`reading ${this.path}`, options);
     const { client, path } = this;
-    const limits = limitsOf(options);
-    const found = await afterSync(client, limits, () => ifExists(client.getChildren(path, limits)));
+    const found = await readOnceInOrder(client, path, options, (limits) => ifExists(client.getChildren(path, limits)));
     return found?.children.filter((name) => name.includes(PARTY)) ?? [];
   }
 }

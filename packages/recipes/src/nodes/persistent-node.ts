@@ -143,6 +143,8 @@ export class PersistentNode implements AsyncDisposable {
   private reportedCzxid: Zxid | undefined;
   private again = false;
   private running: Promise<void> | undefined;
+  /** Resolved when `running` ends, or meets a refusal. */
+  private attempt: Deferred<void> | undefined;
   private keepAlive: NodeJS.Timeout | undefined;
   private ended: CoordinationError | undefined;
   private ending: Promise<void> | undefined;
@@ -230,6 +232,13 @@ export class PersistentNode implements AsyncDisposable {
     return withBackgroundWrite(within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending));
   }
 
+  /** Resolves when the znode is as it should be, or cannot be for now: it is refused, or another has its path. @internal */
+  settled(): Promise<void> {
+    if (this.running === undefined) return Promise.resolve();
+    this.attempt ??= new Deferred();
+    return this.attempt.promise;
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -260,6 +269,7 @@ export class PersistentNode implements AsyncDisposable {
     const report = (error: Error) => {
       this.readiness.reject(error);
       this.reportProblem(error);
+      this.endAttempt();
     };
     const recovery = new Recovery(this.client, report, { isStarted: true });
     try {
@@ -273,6 +283,12 @@ export class PersistentNode implements AsyncDisposable {
       if (this.ended === undefined) this.ending ??= this.end(error as CoordinationError, false);
     }
     this.running = undefined;
+    this.endAttempt();
+  }
+
+  private endAttempt(): void {
+    this.attempt?.resolve();
+    this.attempt = undefined;
   }
 
   private async reconcile(): Promise<void> {

@@ -101,7 +101,7 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  *   expire. After an expiry the member joins again by itself. A share may be empty.
  * - **A crash stops only the items that the crashed member holds**, until its session expires. A member does not wait
  *   for its whole share: after a second it works on the items that it has got, and gets a new share when more follow.
- *   It keeps an item that has become another member's until that member asks for it.
+ *   It reports such a share as a `problem`. It keeps an item that has become another member's until that member asks for it.
  * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a
  *   backoff.
  *
@@ -417,6 +417,17 @@ export class SetPartitioner implements AsyncDisposable {
     return Number.POSITIVE_INFINITY;
   }
 
+  /** A program that takes its items from `partition`, and not from its share, would work on those of others. */
+  private reportMissing(items: readonly string[]): void {
+    const held = new Set(items);
+    const missing = [...(this.division?.own ?? [])].filter((item) => !held.has(item));
+    if (missing.length === 0) return;
+    const text =
+      `${this.path}: the share lacks ${missing.length} of this member's items, such as ${JSON.stringify(missing[0])}, ` +
+      "which a slow or dead member holds. Work only on the items of the share";
+    problemsTo(this.events, "the partitioner goes on")(new CoordinationError("NODE_EXISTS", text, { path: this.path }));
+  }
+
   private begin(items: readonly string[]): void {
     const leases = items.map((item) => this.claims.holdOf(item));
     // A lease that has ended meanwhile has rung the bell.
@@ -437,6 +448,7 @@ export class SetPartitioner implements AsyncDisposable {
     share.signal.addEventListener("abort", onEnd, { once: true });
     this.become("acquired");
     for (const waiter of this.waiters.splice(0)) waiter.resolve(share);
+    this.reportMissing(items);
   }
 
   private itemsOf(identifier: string, members: readonly string[]): readonly string[] {

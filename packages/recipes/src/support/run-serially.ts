@@ -5,11 +5,11 @@
  * out in its turn, a call is refused if others wait behind it, and it has less than twice the time left that recent
  * calls took. That ends when no call waits any more.
  */
-import { type Client, CoordinationError } from "@rookery/client";
-import { upToDate } from "./calls.ts";
+import { type CallOptions, type Client, CoordinationError } from "@rookery/client";
+import { afterSync, limitsOf, upToDate } from "./calls.ts";
 import { deadlines, msLeft } from "./deadline.ts";
 import { earlyMsMax } from "./waiter-load-shedding.ts";
-import { abortable } from "./waiting.ts";
+import { abortable, limit, type WaitOptions } from "./waiting.ts";
 
 /** A slow call counts this much less with each later one. It outweighs the reads between writes, which take no time. */
 const SERVICE_DECAY = 0.8;
@@ -80,14 +80,32 @@ function refuseIfLate(name: string, signal: AbortSignal, neededMs: number): void
  * Reads {@link upToDate} when all earlier calls with this name have ended. Later calls wait only until it has begun, so
  * reads run side by side.
  */
-export async function readInOrder<T>(
+export function readInOrder<T>(client: Client, name: string, signal: AbortSignal, read: () => Promise<T>): Promise<T> {
+  return beginInOrder(client, name, signal, () => upToDate(client, signal, read));
+}
+
+/** Like {@link readInOrder}, for a call that fails when the connection breaks. */
+export function readOnceInOrder<T>(
   client: Client,
   name: string,
-  signal: AbortSignal,
-  read: () => Promise<T>,
+  options: WaitOptions,
+  read: (limits: CallOptions) => Promise<T>,
 ): Promise<T> {
-  const { answer } = await runSerially(client, name, signal, async () => ({ answer: upToDate(client, signal, read) }));
+  return limit(`reading ${name}`, options, (signal) => {
+    const limits = limitsOf({ signal, timeoutMs: options.timeoutMs });
+    return beginInOrder(client, name, signal, () => afterSync(client, limits, () => read(limits)));
+  });
+}
+
+/** Calls `act` when all earlier calls with this name have ended. Later calls do not wait for its end. */
+async function beginInOrder<T>(client: Client, name: string, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
+  const { answer } = await runSerially(client, name, signal, async () => ({ answer: act() }));
   return answer;
+}
+
+/** Like {@link runSerially}, for a removal. It takes place even if its caller has stopped waiting. */
+export function removeInOrder(client: Client, name: string, remove: () => Promise<void>): Promise<void> {
+  return runSerially(client, name, new AbortController().signal, remove);
 }
 
 /** Resolves when all earlier calls with this name have ended. @throws The signal's reason. */

@@ -1,5 +1,6 @@
 /** What all calls that wait have in common: a signal or a time limit ends them, with an error that says which. */
 import {
+  asOneCall,
   type Client,
   CoordinationError,
   checkOptions,
@@ -71,9 +72,11 @@ export function limit<T>(
   table: RuleTable = WAIT_RULES,
   patience?: Patience,
 ): Promise<T> {
-  if (typeof what === "string") return limited(what, options, act, table, patience);
-  const { client, operation, path, text } = what;
-  return waits.trace(client, { operation, path }, () => limited(text, options, act, table, patience));
+  const text = typeof what === "string" ? what : what.text;
+  const call = () => asOneCall(() => limited(text, options, act, table, patience));
+  return typeof what === "string"
+    ? call()
+    : waits.trace(what.client, { operation: what.operation, path: what.path }, call);
 }
 
 async function limited<T>(

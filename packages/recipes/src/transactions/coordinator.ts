@@ -1,11 +1,12 @@
 /** The side of a two-phase commit that begins transactions and decides them. */
 
 import { randomUUID } from "node:crypto";
-import { type Acl, type Client, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { type Acl, type Client, checkArgument, checkOptions, type OptionRules, ownBytes, rules } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, unwatch, upToDate } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
+import { afterEarlierCalls, readInOrder, runSerially } from "../support/run-serially.ts";
 import { about, type CallDescription, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionStatus } from "./ledger.ts";
 
@@ -120,10 +121,11 @@ export class TransactionCoordinator {
     if (participants.length === 0 || participants.length > PARTICIPANTS_MAX)
       throw badArgument(`There are ${participants.length} participants: there must be 1 to ${PARTICIPANTS_MAX}.`);
     if (new Set(participants).size < participants.length) throw badArgument("A participant is named twice.");
+    const transaction = { id, participants: [...participants], data: data && ownBytes(data), decisionTimeoutMs };
     await limit(
       this.about("beginning", id),
       options,
-      (signal) => this.ledger.begin({ id, participants, data, decisionTimeoutMs }, signal),
+      (signal) => this.inOrder(signal, () => this.ledger.begin(transaction, signal)),
       BEGIN_RULES,
     );
     return id;
@@ -139,7 +141,7 @@ export class TransactionCoordinator {
   async decide(id: string, options: WaitOptions = {}): Promise<Decision> {
     return limit(this.about("deciding", id), options, async (signal) => {
       const startMs = Date.now();
-      const record = await upToDate(this.ledger.client, signal, () => this.ledger.record(id, signal));
+      const record = await this.read(signal, () => this.ledger.record(id, signal));
       const untilMs = startMs + record.decisionTimeoutMs;
       return this.ledger.awaitDecision(record, { countVotes: true, untilMs, bell: new Bell() }, signal);
     });
@@ -149,11 +151,13 @@ export class TransactionCoordinator {
    * Decides to abort, unless the transaction is decided already. Resolves with the decision, which may be to commit.
    */
   async abort(id: string, options: WaitOptions = {}): Promise<Decision> {
-    return limit(this.about("aborting", id), options, async (signal) => {
-      const record = await upToDate(this.ledger.client, signal, () => this.ledger.record(id, signal));
-      // If all participants have voted to commit, the transaction is committed.
-      return (await this.ledger.decide(record, true, signal)) as Decision;
-    });
+    return limit(this.about("aborting", id), options, (signal) =>
+      this.inOrder(signal, async () => {
+        const record = await upToDate(this.ledger.client, signal, () => this.ledger.record(id, signal));
+        // If all participants have voted to commit, the transaction is committed.
+        return (await this.ledger.decide(record, true, signal)) as Decision;
+      }),
+    );
   }
 
   /**
@@ -184,6 +188,7 @@ export class TransactionCoordinator {
   async complete(id: string, options: WaitOptions = {}): Promise<void> {
     const { ledger } = this;
     await limit(this.about("completing", id), options, async (signal) => {
+      await afterEarlierCalls(ledger.client, this.path, signal);
       const bell = new Bell();
       try {
         for (;;) {
@@ -206,7 +211,7 @@ export class TransactionCoordinator {
   /** @throws CoordinationError `NO_NODE` if the transaction is forgotten. */
   async status(id: string, options: WaitOptions = {}): Promise<TransactionStatus> {
     return limit(this.about("reading", id), options, (signal) =>
-      upToDate(this.ledger.client, signal, () => this.ledger.status(id, signal)),
+      this.read(signal, () => this.ledger.status(id, signal)),
     );
   }
 
@@ -240,6 +245,7 @@ export class TransactionCoordinator {
           undecided: [],
           unfinished: [],
         };
+        await afterEarlierCalls(ledger.client, this.path, signal);
         const nowMs = await ledger.nowMs(signal);
         if (nowMs === undefined) return recovery;
         for (const status of await this.readAll(signal)) {
@@ -267,11 +273,22 @@ export class TransactionCoordinator {
    * @throws CoordinationError `BAD_ARGUMENTS` if the transaction is not decided: `abort` it first.
    */
   async forget(id: string, options: WaitOptions = {}): Promise<void> {
-    await limit(this.about("forgetting", id), options, async (signal) => {
-      if ((await upToDate(this.ledger.client, signal, () => this.ledger.status(id, signal))).decision === undefined)
-        throw badArgument(`Transaction ${id} is not decided: it must be before it can be forgotten.`);
-      await this.ledger.forget(id, signal);
-    });
+    await limit(this.about("forgetting", id), options, (signal) =>
+      this.inOrder(signal, async () => {
+        if ((await upToDate(this.ledger.client, signal, () => this.ledger.status(id, signal))).decision === undefined)
+          throw badArgument(`Transaction ${id} is not decided: it must be before it can be forgotten.`);
+        await this.ledger.forget(id, signal);
+      }),
+    );
+  }
+
+  /** Runs a write after this client's earlier calls, and before its later ones. */
+  private inOrder<T>(signal: AbortSignal, write: () => Promise<T>): Promise<T> {
+    return runSerially(this.ledger.client, this.path, signal, write);
+  }
+
+  private read<T>(signal: AbortSignal, read: () => Promise<T>): Promise<T> {
+    return readInOrder(this.ledger.client, this.path, signal, read);
   }
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
@@ -282,7 +299,7 @@ export class TransactionCoordinator {
   }
 
   private async readAll(signal: AbortSignal): Promise<TransactionStatus[]> {
-    const ids = await upToDate(this.ledger.client, signal, () => this.ledger.ids(signal));
+    const ids = await this.read(signal, () => this.ledger.ids(signal));
     const all: TransactionStatus[] = [];
     for (let at = 0; at < ids.length; at += PARALLEL) {
       const part = ids.slice(at, at + PARALLEL);
