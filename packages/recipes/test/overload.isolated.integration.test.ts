@@ -1,10 +1,10 @@
 /**
- * The rows of `guarantees.ts` whose callers queue, in virtual time. With `FAULT_PAIRS` in the environment there are
+ * The rates of the callers in `guarantees/overload.ts`, in virtual time. With `FAULT_PAIRS` in the environment there are
  * more numbers of clients. `PROPERTY_SEED` chooses the seed.
  */
 import { isCoordinationError } from "@rookery/client";
 import { describe, expect, it } from "vitest";
-import { type Call, column, type Row } from "./guarantees.ts";
+import { CALLERS, type Call } from "./guarantees/overload.ts";
 import { times } from "./lock-liveness.ts";
 import { inVirtualTime } from "./virtual-world.ts";
 
@@ -13,21 +13,16 @@ const CLIENT_COUNTS = process.env.FAULT_PAIRS === undefined ? [2] : [1, 2, 5];
 const ROUND_TRIP_MS = 25;
 const TIMEOUT_MS = 1000;
 
-const CALLS: [string, NonNullable<Row["caller"]>][] = [
-  ...column("caller"),
-  ...column("writer").map(([name, writer]): (typeof CALLS)[number] => [
-    `write of a ${name}`,
-    (zk, path) => writer(zk, path).write,
-  ]),
-];
+/** A queue has enough items for the callers of all phases. */
+const CALLS_MAX = 300;
 
 // kills mutation: serial-sheds, takers-keep-apart
 describe.each(CLIENT_COUNTS)("%i clients", (clients) => {
-  it.each(CALLS)("an overloaded %s keeps a third of its best rate, when callers come at even intervals", (_, caller) =>
+  it.each(Object.entries(CALLERS))("an overloaded %s keeps a third of its best rate, when callers come at even intervals", (_, caller) =>
     inVirtualTime(SEED, async ({ client, sleep }) => {
       const calls: Call[] = [];
       while (calls.length < clients) {
-        calls.push(await caller(await client(ROUND_TRIP_MS, 0.05), "/it"));
+        calls.push(await caller(await client(ROUND_TRIP_MS, 0.05), "/it", CALLS_MAX));
       }
       const call = (at: number, timeoutMs?: number) => (calls[at % clients] as Call)({ timeoutMs });
       await Promise.all(times(clients, (at) => call(at)));

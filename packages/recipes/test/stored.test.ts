@@ -1,11 +1,11 @@
-/** What was stored stays as it was: no recipe changes a value on its way, or lets a record vanish. */
+/** The codecs are exact, and a lock's path takes no record. `guarantees/stored.ts` applies that to each recipe. */
 import { runInNewContext } from "node:vm";
-import { type Client, connect, isCoordinationError } from "@rookery/client";
+import { type Client, connect } from "@rookery/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import fc from "fast-check";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import * as recipes from "../src/index.ts";
-import { usesOf } from "./uses.ts";
+import { sweep } from "./guarantees/stored.ts";
 
 let server: TestServer;
 let zk: Client;
@@ -21,50 +21,6 @@ afterAll(async () => {
 
 const codec = recipes.jsonCodec<unknown>();
 const schema = { a: recipes.setting.json<unknown>({ default: null }) };
-
-const WRITERS: Record<string, (path: string, value: unknown) => Promise<unknown>> = {
-  AtomicValue: (path, value) => new recipes.AtomicValue(zk, path, { codec }).set(value),
-  async Config(path, value) {
-    await using config = new recipes.Config(zk, path, { schema });
-    await config.set("a", value);
-  },
-  JobQueue: (path, value) => new recipes.JobQueue(zk, path, { codec }).add(value),
-  Log: (path, value) => new recipes.Log(zk, path).append(value),
-  Queue: (path, value) => new recipes.Queue(zk, path, { codec }).offer(value),
-  ServiceDiscovery: (path, payload) =>
-    new recipes.ServiceDiscovery(zk, path).register(recipes.serviceInstance({ name: "a", address: "a", payload })),
-  SharedValue: async (path, initial) => new recipes.SharedValue(zk, path, { codec, initial }).start(),
-};
-
-const circle: Record<string, unknown> = {};
-circle.self = circle;
-const NOT_JSON: Record<string, unknown> = {
-  Set: new Set([1]),
-  Map: new Map([[1, 2]]),
-  Date: new Date(0),
-  Buffer: Buffer.from("a"),
-  RegExp: /a/,
-  Error: new Error("a"),
-  Order: new (class Order {})(),
-  Infinity: Number.POSITIVE_INFINITY,
-  NaN: Number.NaN,
-  bigint: 1n,
-  function: { toJSON: () => 1 },
-  symbol: Symbol("a"),
-  undefined: [undefined],
-  holes: Array(2),
-  circular: circle,
-};
-
-it.each(Object.entries(WRITERS))("%s refuses what JSON cannot hold, and names its place", async (_, write) => {
-  const path = `/${++paths}`;
-  for (const [name, value] of Object.entries(NOT_JSON))
-    await expect(write(path, { list: [value] }), name).rejects.toMatchObject({
-      code: "BAD_ARGUMENTS",
-      message: expect.stringMatching(new RegExp(`${name}.* at .*list\\[0\\]`)),
-    });
-  expect(await zk.exists(path)).toBeUndefined();
-});
 
 it("jsonCodec keeps every JSON value, also one of another realm or with a shared part", () => {
   const again = (value: unknown) => codec.decode(Buffer.from(codec.encode(value)));
@@ -112,34 +68,6 @@ it("an update of a value with a 64-bit id is refused, and leaves the id", async 
   expect(`${(await zk.get(`${path}/a`)).data}`).toBe(LONG_ID);
 });
 
-/** Resolves when the server has deleted the containers that are empty now. */
-async function sweep(): Promise<void> {
-  const path = `/${++paths}`;
-  await zk.create(path, "", { mode: "container" });
-  await zk.transaction().create(`${path}/a`).delete(`${path}/a`).commit();
-  await expect.poll(() => zk.exists(path), { interval: 5, timeout: 20_000 }).toBeUndefined();
-}
-
-describe.each(Object.keys(usesOf(undefined as never, {})))("%s", (name) => {
-  it(`a record above a ${name} stays, or its write is refused with the reason`, async () => {
-    const order = `/${++paths}/17`;
-    await using user = await connect(server.connectString);
-    await usesOf(user, {})[name]?.(`${order}/recipe`, `${order}/own`);
-    const refusal = await zk.createOrSet(order, "paid", { parents: true }).then(
-      () => undefined,
-      (error) => error,
-    );
-    if (isCoordinationError(refusal)) {
-      expect(refusal).toMatchObject({ code: "NO_AUTH", message: expect.stringContaining("Mutex") });
-      return;
-    }
-    await user.close();
-    for (const child of (await zk.getChildren(order)).children) await zk.deleteRecursive(`${order}/${child}`);
-    await sweep();
-    expect(`${(await zk.get(order)).data}`).toBe("paid");
-  });
-});
-
 it("a lock's path takes no record, and its unused parents are deleted", async () => {
   const root = `/${++paths}`;
   await new recipes.Mutex(zk, `${root}/17/lock`).withLock(async () => {
@@ -154,7 +82,7 @@ it("a record that was created before its lock takes writes, and stays", async ()
   await zk.create(order, "new");
   await new recipes.Mutex(zk, `${order}/lock`).withLock(() => zk.createOrSet(order, "paid"));
   await expect.poll(() => zk.exists(`${order}/lock`), { timeout: 20_000 }).toBeUndefined();
-  await sweep();
+  await sweep(zk);
   expect(`${(await zk.get(order)).data}`).toBe("paid");
 });
 

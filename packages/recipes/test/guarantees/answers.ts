@@ -1,28 +1,20 @@
 /** A recipe's answer shows every earlier write: that of another client, and that of a call which was not awaited. */
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { type Client, connect } from "@rookery/client";
+import type { Client } from "@rookery/client";
 import { startTestGate } from "@rookery/server/testing";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import * as recipes from "../src/index.ts";
-import { usesOf } from "./uses.ts";
-import { startWorld, type World } from "./world.ts";
-
-let world: World;
-let writer: Client;
-let paths = 0;
-beforeAll(async () => {
-  world = await startWorld();
-  writer = await world.client();
-});
-afterAll(() => world[Symbol.asyncDispose]());
+import { expect, vi } from "vitest";
+import * as recipes from "../../src/index.ts";
+import { type Bench, CACHES, type Cell, caseOf, expectInterrupted, isOnlyDisconnected, type Rule } from "./rule.ts";
 
 interface Row<Recipe> {
   open(zk: Client, path: string): Recipe;
-  write(recipe: Recipe): Promise<unknown>;
+  write(recipe: Recipe, limits?: recipes.WaitOptions): Promise<unknown>;
   /** Each resolves with whether its answer shows the write. */
   readonly asks: Record<string, (recipe: Recipe) => Promise<boolean>>;
-  /** False if the write is complete only when its promise resolves, as a registration is. */
+  /** False if the write is a wait for others, which holds back no later call. */
   readonly isOrdered?: boolean;
+  /** True if the write goes with its session. */
+  readonly isEphemeral?: boolean;
 }
 
 const row = <Recipe>(given: Row<Recipe>) => given as Row<unknown>;
@@ -40,7 +32,7 @@ const QUEUE_ASKS: Row<recipes.BaseQueue<string>>["asks"] = {
 const ROWS: Record<string, Row<unknown>> = {
   AtomicValue: row({
     open: (zk, path) => new recipes.AtomicValue(zk, path, text),
-    write: (value) => value.set("a"),
+    write: (value, limits) => value.set("a", limits),
     asks: {
       get: async (value) => (await value.get())?.value === "a",
       compareAndSet: (value) => value.compareAndSet("a", "b"),
@@ -49,7 +41,7 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   Barrier: row({
     open: (zk, path) => new recipes.Barrier(zk, `${path}/below`),
-    write: (barrier) => barrier.set(),
+    write: (barrier, limits) => barrier.set(limits),
     asks: {
       isSet: (barrier) => barrier.isSet(),
       async wait(barrier) {
@@ -67,12 +59,12 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   Config: row({
     open: (zk, path) => new recipes.Config(zk, path, { schema }),
-    write: (config) => config.set("size", 1),
+    write: (config, limits) => config.set("size", 1, limits),
     asks: { update: async (config) => (await config.update("size", (size) => size + 1)) === 2 },
   }),
   Counter: row({
     open: (zk, path) => new recipes.Counter(zk, path),
-    write: (counter) => counter.compareAndSet(0, 5),
+    write: (counter, limits) => counter.compareAndSet(0, 5, limits),
     asks: {
       get: async (counter) => (await counter.get()) === 5,
       compareAndSet: (counter) => counter.compareAndSet(5, 6),
@@ -80,12 +72,12 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   DelayQueue: row<recipes.DelayQueue<string>>({
     open: (zk, path) => new recipes.DelayQueue(zk, path, text),
-    write: (queue) => queue.offer("a", { notBefore: 0 }),
+    write: (queue, limits) => queue.offer("a", { notBefore: 0, ...limits }),
     asks: QUEUE_ASKS,
   }),
   IdQueue: row<recipes.IdQueue<string>>({
     open: (zk, path) => new recipes.IdQueue(zk, path, text),
-    write: (queue) => queue.offer("a", "id"),
+    write: (queue, limits) => queue.offer("a", "id", limits),
     asks: {
       ...QUEUE_ASKS,
       hasId: (queue) => queue.hasId("id"),
@@ -94,15 +86,15 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   JobQueue: row<recipes.JobQueue<string>>({
     open: (zk, path) => new recipes.JobQueue(zk, path, text),
-    write: (queue) => queue.add("a", { jobId: "id" }),
+    write: (queue, limits) => queue.add("a", { jobId: "id", ...limits }),
     asks: { ...QUEUE_ASKS, has: (queue) => queue.has("id"), remove: (queue) => queue.remove("id") },
   }),
-  "A schedule": row({
+  "JobQueue schedule": row({
     open: (zk, path) => new recipes.JobQueue(zk, path, text),
-    write: (queue) => queue.schedule("daily", "a", { everyMs: 86_400_000 }),
+    write: (queue, limits) => queue.schedule("daily", "a", { everyMs: 86_400_000, ...limits }),
     asks: { schedules: async (queue) => (await queue.schedules()).length === 1 },
   }),
-  "A dead letter": row({
+  "Queue dead letter": row({
     open: (zk, path) => new recipes.Queue(zk, path, text),
     async write(queue) {
       const stop = new AbortController();
@@ -126,6 +118,12 @@ const ROWS: Record<string, Row<unknown>> = {
     },
     isOrdered: false,
   }),
+  LeaderSelector: row({
+    open: (zk, path) => ({ zk, selector: new recipes.LeaderSelector(zk, path, async () => {}) }),
+    write: ({ zk, selector }) => new recipes.Mutex(zk, selector.path).acquire(),
+    asks: { leader: async ({ selector }) => (await selector.leader()) !== undefined },
+    isOrdered: false,
+  }),
   Locks: row({
     open: (zk, path) => new recipes.Locks(zk, path).get("key"),
     write: (lock) => lock.acquire(),
@@ -134,7 +132,7 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   Log: row({
     open: (zk, path) => new recipes.Log(zk, path, { ...text, writer: "one" }),
-    write: (log) => log.append("a", { sequence: 0 }),
+    write: (log, limits) => log.append("a", { sequence: 0, ...limits }),
     asks: {
       read: async (log) => (await log.read(0)).length === 1,
       bounds: async (log) => (await log.bounds()).next === 1,
@@ -155,21 +153,21 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   Party: row({
     open: (zk, path) => new recipes.Party(zk, path, "a"),
-    write: (party) => party.join(),
+    write: (party, limits) => party.join(limits),
     asks: {
       size: async (party) => (await party.size()) === 1,
       participants: async (party) => (await party.participants()).length === 1,
     },
-    isOrdered: false,
+    isEphemeral: true,
   }),
   PriorityQueue: row<recipes.PriorityQueue<string>>({
     open: (zk, path) => new recipes.PriorityQueue(zk, path, text),
-    write: (queue) => queue.offer("a"),
+    write: (queue, limits) => queue.offer("a", limits),
     asks: QUEUE_ASKS,
   }),
   Queue: row<recipes.Queue<string>>({
     open: (zk, path) => new recipes.Queue(zk, path, text),
-    write: (queue) => queue.offer("a"),
+    write: (queue, limits) => queue.offer("a", limits),
     asks: QUEUE_ASKS,
   }),
   ReadWriteLock: row({
@@ -186,113 +184,78 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   ServiceDiscovery: row({
     open: (zk, path) => new recipes.ServiceDiscovery(zk, path),
-    write: (discovery) => discovery.register(instance),
+    write: (discovery, limits) => discovery.register(instance, limits),
     asks: {
       names: async (discovery) => (await discovery.names()).length === 1,
       query: async (discovery) => (await discovery.query("mail")).length === 1,
       find: async (discovery) => (await discovery.find("mail", "1")) !== undefined,
     },
-    isOrdered: false,
+    isEphemeral: true,
   }),
   TransactionCoordinator: row({
     open: (zk, path) => new recipes.TransactionCoordinator(zk, path),
-    write: (coordinator) => coordinator.begin(["a"], { id: "1" }),
+    write: (coordinator, limits) => coordinator.begin(["a"], { id: "1", ...limits }),
     asks: {
       status: async (coordinator) => (await coordinator.status("1")).id === "1",
       list: async (coordinator) => (await coordinator.list()).length === 1,
       abort: async (coordinator) => (await coordinator.abort("1")) === "abort",
     },
-    isOrdered: false,
   }),
 };
 
-describe.each(Object.entries(ROWS))("%s", (name, { open, write, asks, isOrdered = true }) => {
-  it.each(Object.entries(asks))(`${name}: %s shows a write on a server that lags until a sync`, async (_, ask) => {
-    const path = `/${++paths}`;
-    await using gate = await startTestGate({ server: world.server.port });
-    await using reader = await connect(`${gate.connectString}${world.server.chroot}`);
-    const sync = reader.sync.bind(reader);
-    let pipelined = 0;
-    vi.spyOn(reader, "sync").mockImplementationOnce(async (...args) => {
-      gate.pause("requests");
-      const before = reader.stats.callsSent;
-      const synced = sync(...args);
-      await nextIteration();
-      pipelined = reader.stats.callsSent - before;
-      await write(open(writer, path));
-      gate.resume();
-      return synced;
-    });
-    expect(await ask(open(reader, path))).toBe(true);
-    expect(pipelined, "the sync costs no round trip of its own").toBeGreaterThan(1);
+const PATH = "/it";
+type Ask = (recipe: unknown) => Promise<boolean>;
+
+async function onLaggingServer({ server, client }: Bench, { open, write }: Row<unknown>, ask: Ask): Promise<void> {
+  await using gate = await startTestGate({ server: server.port });
+  const writer = await client();
+  await using reader = await client(gate);
+  const sync = reader.sync.bind(reader);
+  let pipelined = 0;
+  vi.spyOn(reader, "sync").mockImplementationOnce(async (...args) => {
+    gate.pause("requests");
+    const before = reader.stats.callsSent;
+    const synced = sync(...args);
+    await nextIteration();
+    pipelined = reader.stats.callsSent - before;
+    await write(open(writer, PATH));
+    gate.resume();
+    return synced;
   });
+  expect(await ask(open(reader, PATH))).toBe(true);
+  expect(pipelined, "the sync costs no round trip of its own").toBeGreaterThan(1);
+}
 
-  if (isOrdered)
-    it.each(Object.entries(asks))(`${name}: %s shows an earlier write that was not awaited`, async (_, ask) => {
-      const recipe = open(writer, `/${++paths}`);
-      const [, isShown] = await Promise.all([write(recipe), ask(recipe)]);
-      expect(isShown).toBe(true);
-    });
-});
+function cellOf(given: Row<unknown>, ask: Ask): Cell {
+  const { open, write, isOrdered = true, isEphemeral = false } = given;
+  return {
+    underFaults: caseOf({
+      prepare: async ({ observer }) => isOrdered || write(open(observer, PATH)),
+      act({ client, limits }) {
+        const recipe = open(client, PATH);
+        return Promise.allSettled([isOrdered && write(recipe, limits), ask(recipe)]);
+      },
+      check(run, { told }) {
+        const [written, answer] = (told as Extract<typeof told, { status: "fulfilled" }>).value;
+        expectInterrupted(run, written);
+        if (written.status === "fulfilled" && (!isEphemeral || isOnlyDisconnected(run))) {
+          expectInterrupted(run, answer);
+          expect(answer).not.toMatchObject({ value: false });
+        }
+      },
+    }),
+    checks: { "an answer shows a write on a server that lags until a sync": (bench) => onLaggingServer(bench, given, ask) },
+  };
+}
 
-it.each<[string, (path: string) => Promise<unknown[]>, unknown]>([
-  [
-    "Barrier",
-    (path) => {
-      const barrier = new recipes.Barrier(writer, `${path}/below`);
-      return Promise.all([barrier.set(), barrier.remove(), barrier.isSet()]);
-    },
-    false,
-  ],
-  [
-    "Config",
-    async (path) => {
-      await using config = new recipes.Config(writer, path, { schema });
-      const calls = [config.set("size", 1), config.update("size", (size) => size + 1), config.set("size", 7)];
-      return [await Promise.all(calls), config.values.size];
-    },
-    7,
-  ],
-  [
-    "Counter",
-    (path) => {
-      const counter = new recipes.Counter(writer, path);
-      return Promise.all([counter.increment(), counter.increment(), counter.set(7), counter.get()]);
-    },
-    7,
-  ],
-  [
-    "JobQueue",
-    (path) => {
-      const jobs = new recipes.JobQueue(writer, path, text);
-      const id = { jobId: "id" };
-      return Promise.all([jobs.add("old", id), jobs.remove("id"), jobs.add("new", id), jobs.poll()]);
-    },
-    "new",
-  ],
-])("the last of the writes of a %s that were not awaited stays", async (_, act, last) => {
-  expect((await act(`/${++paths}`)).at(-1)).toBe(last);
-});
+const cells = Object.entries(ROWS).flatMap(([name, given]) =>
+  Object.entries(given.asks).map(([call, ask]) => [`${name} ${call}`, cellOf(given, ask)]),
+);
 
-/** These answer from a local copy, from the reply to a write, or through a recipe that has a row. */
-const WITHOUT_READS = [
-  "ChildrenCache",
-  "DoubleBarrier",
-  "Group",
-  "GroupMember",
-  "IdGenerator",
-  "LeaderSelector",
-  "MultiLock",
-  "NodeCache",
-  "PersistentNode",
-  "SetPartitioner",
-  "SharedCount",
-  "SharedValue",
-  "TransactionParticipant",
-  "TreeCache",
-];
-
-it("every recipe has a row, or makes no read for its caller", () => {
-  const unlisted = Object.keys(usesOf(writer, {})).filter((name) => !(name in ROWS) && !WITHOUT_READS.includes(name));
-  expect(unlisted).toEqual([]);
-});
+export const CURRENT_ANSWERS: Rule = {
+  cells: Object.fromEntries(cells),
+  exempt: {
+    "answers from a local copy, which is eventually consistent": [...CACHES, "GroupMember", "SharedCount", "SharedValue"],
+    "makes no read for its caller": ["DoubleBarrier", "IdGenerator", "MultiLock", "PersistentNode", "SetPartitioner", "TransactionParticipant"],
+  },
+};

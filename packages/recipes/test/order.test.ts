@@ -1,0 +1,116 @@
+/** Several writes of one recipe that are not awaited take effect in their order. */
+import { once } from "node:events";
+import type { Client } from "@rookery/client";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import * as recipes from "../src/index.ts";
+import { startWorld, type World } from "./world.ts";
+
+let world: World;
+let writer: Client;
+let paths = 0;
+beforeAll(async () => {
+  world = await startWorld();
+  writer = await world.client();
+});
+afterAll(() => world[Symbol.asyncDispose]());
+
+const text = { codec: recipes.textCodec };
+const schema = { size: recipes.setting.number({ default: 0 }) };
+
+it.each<[string, (path: string) => Promise<unknown[]>, unknown]>([
+  [
+    "Barrier",
+    (path) => {
+      const barrier = new recipes.Barrier(writer, `${path}/below`);
+      return Promise.all([barrier.set(), barrier.remove(), barrier.isSet()]);
+    },
+    false,
+  ],
+  [
+    "Config",
+    async (path) => {
+      await using config = new recipes.Config(writer, path, { schema });
+      const calls = [config.set("size", 1), config.update("size", (size) => size + 1), config.set("size", 7)];
+      return [await Promise.all(calls), config.values.size];
+    },
+    7,
+  ],
+  [
+    "Counter",
+    (path) => {
+      const counter = new recipes.Counter(writer, path);
+      return Promise.all([counter.increment(), counter.increment(), counter.set(7), counter.get()]);
+    },
+    7,
+  ],
+  [
+    "JobQueue",
+    (path) => {
+      const jobs = new recipes.JobQueue(writer, path, text);
+      const id = { jobId: "id" };
+      return Promise.all([jobs.add("old", id), jobs.remove("id"), jobs.add("new", id), jobs.poll()]);
+    },
+    "new",
+  ],
+  [
+    "Party",
+    async (path) => {
+      await using party = new recipes.Party(writer, path, "a");
+      return await Promise.all([party.join(), party.leave(), party.join(), party.size()]);
+    },
+    1,
+  ],
+  [
+    "ServiceDiscovery",
+    async (path) => {
+      await using discovery = new recipes.ServiceDiscovery(writer, path);
+      const at = (port: number) => recipes.serviceInstance({ name: "mail", id: "1", address: "a", port });
+      const calls = [discovery.register(at(1)), discovery.unregister(at(1)), discovery.register(at(2)), discovery.update(at(3))];
+      return await Promise.all([...calls, discovery.find("mail", "1").then((found) => found?.port)]);
+    },
+    3,
+  ],
+  [
+    "TransactionCoordinator",
+    (path) => {
+      const coordinator = new recipes.TransactionCoordinator(writer, path);
+      const calls = [coordinator.begin(["a"], { id: "1" }), coordinator.abort("1"), coordinator.forget("1")];
+      return Promise.all([...calls, coordinator.list().then(({ length }) => length)]);
+    },
+    0,
+  ],
+  [
+    "Log",
+    (path) => {
+      const log = new recipes.Log(writer, path, text);
+      return Promise.all([log.append("a"), log.append("b"), log.truncateBefore(2), log.bounds().then(({ first }) => first)]);
+    },
+    2,
+  ],
+])("the last of the writes of a %s that were not awaited stays", async (_, act, last) => {
+  expect((await act(`/${++paths}`)).at(-1)).toBe(last);
+});
+
+it("the update of an instance that another process has replaced holds up no query", async () => {
+  const path = `/${++paths}`;
+  const at = (port: number) => recipes.serviceInstance({ name: "mail", id: "1", address: "a", port });
+  await using discovery = new recipes.ServiceDiscovery(writer, path);
+  await using other = new recipes.ServiceDiscovery(await world.client(), path);
+  const replaced = once(discovery.events, "problem");
+  await discovery.register(at(1));
+  await other.register(at(2));
+  await replaced;
+  const updated = discovery.update(at(3));
+  expect(await discovery.query("mail")).toMatchObject([{ port: 2 }]);
+  await other.close();
+  await updated;
+  expect(await discovery.query("mail")).toMatchObject([{ port: 3 }]);
+});
+
+it("a log refuses to read without a sync", async () => {
+  const log = new recipes.Log(writer, `/${++paths}`);
+  const options = (sync: boolean) => ({ sync }) as object;
+  await expect(log.read(0, options(false))).rejects.toThrow(/sync.*must be left out/);
+  await expect(log.bounds(options(false))).rejects.toThrow(/sync.*must be left out/);
+  expect(await log.read(0, options(true))).toEqual([]);
+});
