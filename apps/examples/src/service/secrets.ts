@@ -10,7 +10,10 @@ const OPERATOR = "ops";
 export function securedBy(directory: string): ConnectOptions {
   const read = (name: string) => readFile(join(directory, name), "utf8");
   return {
-    tls: async () => ({ ca: await read("ca.pem"), cert: await read(`${USER}.pem`), key: await read(`${USER}.key`) }),
+    async tls() {
+      const pem = await read(`${USER}.pem`);
+      return { ca: await read("ca.pem"), key: pem, cert: pem };
+    },
     sasl: async () => ({ user: USER, password: (await read("password")).trim() }),
     acl: [USER, OPERATOR].map((id) => ({ scheme: "sasl", id, perms: Permission.ALL })),
   };
