@@ -14,7 +14,7 @@ export function securedBy(directory: string): ConnectOptions {
       const pem = await read(`${USER}.pem`);
       return { ca: await read("ca.pem"), key: pem, cert: pem };
     },
-    sasl: async () => ({ user: USER, password: (await read("password")).trim() }),
+    sasl: async () => ({ user: USER, password: (await read(`${USER}-password`)).trim() }),
     acl: [USER, OPERATOR].map((id) => ({ scheme: "sasl", id, perms: Permission.ALL })),
   };
 }

@@ -281,7 +281,7 @@ export class Job<T> {
       case "fail":
         return this.deadLetter(item, error, item.version + 1);
       case "release":
-        return this.putBack(pauseEndMs, describeError(error));
+        return this.putBack(pauseEndMs);
       case "delete":
         return run.remove();
       case "requeue":
@@ -293,8 +293,8 @@ export class Job<T> {
   }
 
   /** Leaves the item to other consumers at once, and to this one later. */
-  private async putBack(notBeforeMs: number, error?: string): Promise<void> {
-    await this.run.release(0, error);
+  private async putBack(notBeforeMs: number): Promise<void> {
+    await this.run.release();
     this.worker.pause(this.run.name, notBeforeMs);
   }
 

@@ -37,7 +37,7 @@ function consume(queue: JobQueue<string>, handler: Handler<string>, options: Con
 }
 
 /** Lets the next job fail once, with a backoff of an hour. */
-async function failOne(queue: JobQueue<string>, decision: "retry" | "fail" | "release"): Promise<void> {
+async function failOne(queue: JobQueue<string>, decision: "retry" | "fail"): Promise<void> {
   const stop = new AbortController();
   const work = (job: string) => {
     stop.abort();
@@ -75,11 +75,12 @@ describe("listing jobs", () => {
     for (const [jobId, decision] of [
       ["dead", "fail"],
       ["flaky", "retry"],
-      ["stuck", "release"],
+      ["stuck", "retry"],
     ] as const) {
       await queue.add(jobId, { jobId });
       await failOne(worker, decision);
     }
+    await queue.retry("stuck");
     await using _ = consume(worker, (_job, { signal }) => untilAborted(signal));
     await once(worker.events, "started");
     await queue.add("next", { priority: 7 });
@@ -102,7 +103,7 @@ describe("listing jobs", () => {
         ...common,
         id: "stuck",
         state: "active",
-        attempts: 0,
+        attempts: 1,
         addedMs: time,
         lastError: error("stuck"),
         startedMs: time,
