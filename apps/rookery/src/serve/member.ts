@@ -16,8 +16,10 @@ import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
 import { auditServerEvent, openAudit } from "./audit.ts";
 import { includeInReports } from "./diagnostics.ts";
+import { JaasReloader } from "./jaas-reloader.ts";
 import { keepExitReasonIn } from "./log.ts";
 import { loadProviders } from "./providers.ts";
+import { canRewriteLines } from "./rewritable-lines.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
 import { printReadyLine } from "./startup-messages.ts";
@@ -51,10 +53,11 @@ export async function serveMember(
   const { values, ensemble } = configuration;
   const directory = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
   const options = toOptions(values);
-  const { sasl, peers, providers } = configuration.logins;
+  const jaas = new JaasReloader(configuration.logins, logger);
+  const { sasl, peers } = jaas.secrets;
   let authenticationProviders: readonly AuthenticationProvider[];
   try {
-    authenticationProviders = await loadProviders(providers);
+    authenticationProviders = await loadProviders(configuration.logins.providers);
   } catch (error) {
     printError(sentence(error));
     return INVALID_INVOCATION;
@@ -71,7 +74,9 @@ export async function serveMember(
     x509Acls,
   };
   const vouched = existsSync(join(directory, INITIALIZE_FILE));
-  const own = ensemble === undefined ? undefined : { ...ensemble, vouched, sasl: peers };
+  // During a takeover the files are ZooKeeper's.
+  const sources = takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined;
+  const own = ensemble && { ...ensemble, vouched, sasl: peers, rewritesLines: canRewriteLines(ensemble, sources) };
   let audit: AuditSink | undefined;
   try {
     audit = await openAudit(values, logger);
@@ -87,11 +92,11 @@ export async function serveMember(
     storageEngine: values.storageEngine,
     stopping: stopping ?? firstSignal(),
     takeover,
-    // During a takeover the files are ZooKeeper's.
-    sources: takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined,
+    sources,
     standaloneSources: ensemble === undefined && takeover === undefined ? configuration.sources : undefined,
     onStarted,
   };
+  const stopReloading = jaas.start();
   try {
     // A server whose data is replaced stops, and starts again in the same process.
     let ended: number | Replacement | undefined;
@@ -99,6 +104,7 @@ export async function serveMember(
       ended = await runOnce(directory, { ...options, server }, own, logger, context, ended);
     return ended;
   } finally {
+    stopReloading();
     await admin.stop();
     await audit?.close();
   }
@@ -153,7 +159,7 @@ async function runOnce(
     const opening = { ...engineOptions, folder: directory, tables: STATE_TABLES, stateElsewhere, logger };
     const engine = takeover?.engine ?? (await openOwnData(storageEngine, opening, ensemble, options, logger));
     await keepExitReasonIn(directory, logger);
-    await refuseSuperseded(directory, engine, ensemble?.clusterId);
+    await refuseSuperseded(directory, engine);
     const { tornAt, tornBytes, ...recovery } = engine.recovery;
     logger.info({ code: "STORAGE_READY", folder: directory, ...recovery }, "storage is open");
     if (tornAt !== undefined) {
@@ -180,8 +186,8 @@ async function runOnce(
     onStarted?.(server, engine);
     includeInReports(server);
     if (standaloneSources !== undefined) await answerOldServers(started, engine, standaloneSources, logger);
-    const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs));
-    control = await openControl(directory, backups).catch((error: Error) => {
+    const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs), logger);
+    control = await openControl(directory, backups, started.drain).catch((error: Error) => {
       logger.warn(
         { code: "CONTROL_SOCKET_FAILED", error: error.message },
         "cannot open the control socket; online backups are unavailable",

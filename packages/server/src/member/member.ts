@@ -43,6 +43,7 @@ import { Requests } from "./requests.ts";
 import { RoleChanges } from "./role-changes.ts";
 import { AutoJoin } from "./roles/auto-join.ts";
 import { Compactions } from "./roles/compactions.ts";
+import { Drainer } from "./roles/drainer.ts";
 import { Resilience } from "./roles/failure-tolerance.ts";
 import { checkHealth } from "./roles/health-check.ts";
 import { Leaderless } from "./roles/leaderless.ts";
@@ -104,6 +105,7 @@ export class Member {
   readonly leaderless: Leaderless;
   readonly voteless: Voteless;
   readonly resilience: Resilience;
+  readonly drainer: Drainer;
   readonly compactions: Compactions;
   /** Called once, if the member fails. */
   onFailed: (error: Error) => void = () => {};
@@ -151,6 +153,7 @@ export class Member {
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations, firstOwnEpoch });
     const format = await storedFormat(base.tree, epochs, engine);
+    base.isFilling = options.ensemble !== undefined && (base.tree.applied.index === 0 || base.tree.isFilling);
     base.turn.begin();
     const member = new Member(base, boot, ports);
     member.formats.begin(format);
@@ -175,6 +178,7 @@ export class Member {
     this.times = peers?.times;
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers });
     const { membership, replication } = this;
+    replication.leases.logged = () => base.tree.leaseMs;
     this.identity = options.ensemble && new ClusterIdentity(base, options.ensemble, replication, membership);
     this.formats = new Formats(base);
     this.retention = new LogRetention(base, replication.core, ports.logEntriesKept);
@@ -195,6 +199,7 @@ export class Member {
     this.leaderless = new Leaderless(base, role, replication, this.snapshots, this.identity, this.formats);
     this.voteless = new Voteless(base, role, replication);
     this.resilience = new Resilience(base, role, replication, (each) => this.identity?.idOf(each) ?? each);
+    this.drainer = new Drainer(base, role, replication, connections, this.resilience);
     this.reports = new SessionReports(base, replication, connections);
     this.compactions = new Compactions(base, role, replication);
 
@@ -222,6 +227,7 @@ export class Member {
     });
     this.roleChanges = new RoleChanges({
       ...parts,
+      identity: this.identity,
       snapshots,
       inFlight,
       writes,
@@ -379,6 +385,7 @@ export class Member {
     this.autoJoin.tick();
     this.voteless.tick();
     this.resilience.tick();
+    this.drainer.tick();
     this.compactions.tick();
     commits.commitWhenDue();
   }
