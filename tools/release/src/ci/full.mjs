@@ -91,6 +91,7 @@ const PREVIOUS = previousMinor(ROOT);
 const THREADS = "ROOKERY_IO_THREADS=2";
 const AGE = "node tools/torture/dist/age.js";
 const QUIET = "member/quiet.isolated.soak";
+const ON_CALL = "apps/examples/src/service/on-call";
 const VITEST = "pnpm exec vitest run";
 /** The line with long-term support before the image's. */
 const PREVIOUS_NODE = "24.24.0";
@@ -166,7 +167,7 @@ const timed = [
 // biome-ignore format: a line for each step
 const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/test/(leak|lease-ensembles)|${QUIET}')`),
+  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/test/(leak|lease-ensembles)|${QUIET}|${ON_CALL}')`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties/recipes", 15, [code("recipes")], properties("packages/recipes")),
   step("wide", "properties/others", 15, [code("tree"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], properties(":!packages/recipes")),
@@ -209,6 +210,7 @@ const busy = [
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
   step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client"), code("recipes")], `${AGE} --parts busy`),
   step("busy", "soak/client", 15, [code("client"), tests("client/test/leak")], "pnpm test:soak packages/client/test/leak"),
+  step("busy", "soak/on-call", 20, [sources("apps/examples/src/service/"), tests(ON_CALL), code("recipes", "queues/"), code("shell"), pages("jobs"), pages("secure-node-service"), pages("tasks"), pages("disaster-recovery")], `pnpm test:soak ${ON_CALL}`),
   step("busy", "soak/recipes", 15, [code("client"), code("recipes"), tests("recipes/test/leak")], "pnpm test:soak packages/recipes/test/leak"),
   step("busy", "age/quiet", 15, [tests(QUIET), MEMBER, CONSENSUS, code("protocol", "peer/")], `${VITEST} ${QUIET}`),
   step("busy", "age/born-old", 15, [AGEING, MEMBER, CONSENSUS, LOG, code("recipes", "counters/")], `${AGE} --parts born-old`),
