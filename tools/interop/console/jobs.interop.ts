@@ -19,7 +19,13 @@ it("shows a stuck job with its worker and last error, pauses its queue, and retr
   };
   const onFailure = (_: unknown, { jobId }: ItemContext) => (jobId === "order-16" ? "fail" : "retry");
   for (const jobId of ["order-16", "order-17"]) await queue.add("a receipt", { jobId });
-  const consuming = queue.consume(work, { signal: stop.signal, graceMs: 0, concurrency: 3, failurePauseMs: 0, onFailure });
+  const consuming = queue.consume(work, {
+    signal: stop.signal,
+    graceMs: 0,
+    concurrency: 3,
+    failurePauseMs: 0,
+    onFailure,
+  });
   await using _ = {
     [Symbol.asyncDispose]() {
       stop.abort();

@@ -76,7 +76,7 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
   // The test is the producer, so that it knows which jobs were acknowledged.
   for (const [name, value] of Object.entries({ workers: 4, jobMs: 20, everyMs: 60_000 }))
     await zk.create(`${ROOT}/config/${name}`, String(value), { parents: true });
-  const queue = new JobQueue(zk, `${ROOT}/jobs`, { codec: jsonCodec<{ number: number; customer: string }>() });
+  const queue = new JobQueue(zk, `${ROOT}/jobs`, { codec: jsonCodec<{ number: number; customer: string | null }>() });
   const customers = new Locks(zk, `${ROOT}/customers`);
   await using discovery = new ServiceDiscovery(zk, `${ROOT}/discovery`);
   const registered = async () => (await discovery.query("workers")).map(({ id }) => id).sort();
@@ -92,13 +92,22 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
     return { name, child, label: `${hostname()}:${child.pid}` };
   });
   let said = "";
-  using _ = { [Symbol.dispose]: () => void (said = output().replace(/^.*(works on|completed|first attempt).*\n/gm, "")) };
-  onTestFailed(() => console.error(said, ...[...replicas.map(({ child }) => child), ...servers.map((each) => each.process)].map(({ stderr }) => stderr.slice(-4000))));
+  using _ = {
+    [Symbol.dispose]: () => void (said = output().replace(/^.*(works on|completed|first attempt).*\n/gm, "")),
+  };
+  onTestFailed(() =>
+    console.error(
+      said,
+      ...[...replicas.map(({ child }) => child), ...servers.map((each) => each.process)].map(({ stderr }) =>
+        stderr.slice(-4000),
+      ),
+    ),
+  );
   await expect.poll(registered, WAIT).toEqual(NAMES);
 
   const acknowledged: number[] = [];
   let lastNumber = 1_000_000;
-  const add = async (customer: string, number = ++lastNumber) => {
+  const add = async (customer: string | null, number = ++lastNumber) => {
     const id = (await queue.add({ number, customer }, { returnId: true })) as string;
     return { id, number };
   };
@@ -125,13 +134,15 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
   const held = await customers.get("blocked").acquire();
   const stuck = await add("blocked", 101);
   const doomed = await add("blocked", 102);
-  const broken = await add("", 103);
+  const broken = await add(null, 103);
 
   // 1. Why is this job stuck?
   const first = await active(stuck.id);
   await active(doomed.id);
   expect(replicas.map(({ label }) => label)).toContain(first?.worker);
-  expect(await jobsCommand("list --state active /jobs/mail")).toContain(`${stuck.id}  attempts=0  worker=${first?.worker}  started=`);
+  expect(await jobsCommand("list --state active /jobs/mail")).toContain(
+    `${stuck.id}  attempts=0  worker=${first?.worker}  started=`,
+  );
   expect((await customers.get("blocked").contenders())[0]?.id).toBe(`${hostname()}:${process.pid}`);
   await expect.poll(async () => (await queue.get(broken.id))?.attempts, WAIT).toBeGreaterThan(0);
   await jobsCommand("pause /jobs/mail");
@@ -156,23 +167,34 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
   const survivors = servers.filter((server) => server !== leader);
   const known = survivors.map((server) => logged(server, "ROLE_CHANGED").length);
   await leader.kill();
-  const roles = () => survivors.map((server, at) => JSON.parse(logged(server, "ROLE_CHANGED").slice(known[at]).at(-1) ?? "{}").role);
+  const roles = () =>
+    survivors.map((server, at) => JSON.parse(logged(server, "ROLE_CHANGED").slice(known[at]).at(-1) ?? "{}").role);
   await expect.poll(() => roles().sort(), WAIT).toEqual(["following", "leading"]);
   await goesOn();
   leader.start();
   await ensemble.healthy();
 
   // 3. Rotate this password. The drains below make every replica authenticate again.
-  for (const [step, entries] of ['user_service="second" old_password_service="first"', 'user_service="second"'].entries()) {
+  for (const [step, entries] of [
+    'user_service="second" old_password_service="first"',
+    'user_service="second"',
+  ].entries()) {
     ensemble.setPasswords(entries);
-    await expect.poll(() => servers.map((server) => logged(server, "JAAS_RELOADED").length), WAIT).toEqual(Array(3).fill(step + 1));
+    await expect
+      .poll(() => servers.map((server) => logged(server, "JAAS_RELOADED").length), WAIT)
+      .toEqual(Array(3).fill(step + 1));
     const old = ensemble.connect({ sasl: { user: "service", password: "first" } }).then((client) => client.close());
-    await (step === 0 ? old : expect(old).rejects.toMatchObject({ code: "AUTH_FAILED" }));
+    await (step === 0 ? old : expect(old).rejects.toMatchObject({ code: "AUTH_REQUIRED" }));
     replaceFile(join(certs, "service-password"), "second\n");
   }
   expect(servers.flatMap((server) => logged(server, "SASL_FAILED"))).not.toEqual([]);
   const acl = { $ops: "", "/shop": ROOT, "sasl:shop:cdrwa,sasl:ops:cdrwa": "sasl:service:cdrwa,sasl:ops:cdrwa" };
-  await rookery(["shell", "-q", ...access, ...fromManual("secure-node-service.md", "$ops setAcl -R /shop sasl:shop:cdrwa,sasl:ops:cdrwa", acl)]);
+  await rookery([
+    "shell",
+    "-q",
+    ...access,
+    ...fromManual("secure-node-service.md", "$ops setAcl -R /shop sasl:shop:cdrwa,sasl:ops:cdrwa", acl),
+  ]);
 
   // 4. Take this server out.
   const beforeDrains = output().length;
@@ -184,7 +206,13 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
     await rookery(fromManual("tasks.md", "rookery drain --undo --data-dir data3", { data3: server.dataDir }));
     await ensemble.healthy();
   }
-  expect(new Set(output().slice(beforeDrains).match(/(?<=^\[connected to .*, session )\w+/gm)).size).toBe(3);
+  expect(
+    new Set(
+      output()
+        .slice(beforeDrains)
+        .match(/(?<=^\[connected to .*, session )\w+/gm),
+    ).size,
+  ).toBe(3);
 
   // 5. Bring that subtree back.
   const recovery = (command: string, own: Readonly<Record<string, string>> = {}, ...more: string[]) => {
@@ -192,7 +220,17 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
     return rookery([...fromManual("disaster-recovery.md", command, here), ...more]);
   };
   const workersOfAll = (count: number) =>
-    expect.poll(() => NAMES.map((name) => output().match(new RegExp(`(?<=${name} has )\\d+`, "g"))?.at(-1)), WAIT).toEqual(Array(3).fill(String(count)));
+    expect
+      .poll(
+        () =>
+          NAMES.map((name) =>
+            output()
+              .match(new RegExp(`(?<=${name} has )\\d+`, "g"))
+              ?.at(-1),
+          ),
+        WAIT,
+      )
+      .toEqual(Array(3).fill(String(count)));
   await recovery("rookery backup backups/ --data-dir server2");
   await rookery(["shell", "-q", ...access, "set", `${ROOT}/config/workers`, "5"]);
   await workersOfAll(5);
@@ -200,10 +238,17 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
   await rookery(["shell", "-q", ...access, "deleteall", `${ROOT}/config`]);
   await workersOfAll(2);
   await recovery("rookery backup backups/ --incremental --config server2.cfg");
-  const mistake = (await recovery("rookery log backups/ --path /orders")).split("\n").find((line) => /\bdelete\b/.test(line));
+  const mistake = (await recovery("rookery log backups/ --path /orders"))
+    .split("\n")
+    .find((line) => /\bdelete\b/.test(line));
   const before = new Date(Date.parse(mistake?.split(" ")[0] ?? "") - 1).toISOString();
   const restore = 'rookery restore-subtree backups/ --path /orders --to-time "$before" --server 127.0.0.1:2282';
-  await recovery(restore, { '"$before"': before, "127.0.0.1:2282": addresses }, "--client-configuration", "ops.properties");
+  await recovery(
+    restore,
+    { '"$before"': before, "127.0.0.1:2282": addresses },
+    "--client-configuration",
+    "ops.properties",
+  );
   await workersOfAll(5);
   expect((await zk.getAcl(`${ROOT}/config/workers`)).acl.map(({ id }) => id).sort()).toEqual(["ops", "service"]);
   await goesOn();
