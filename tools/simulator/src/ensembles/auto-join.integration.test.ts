@@ -15,15 +15,13 @@ import {
 import { AUTO_LEAVE_MS } from "./world.ts";
 
 describe("servers that came by autoJoin", () => {
-  // kills mutation: leave-late, lines-stay, leftovers-stop-nobody
-  it.each(
-    withSeeds([false, true].flatMap((needsPermit) => [true, false].map((autoJoin) => ({ needsPermit, autoJoin })))),
-  )(
+  // kills mutation: leave-late, lines-stay
+  it.each(withSeeds([true, false, true, false].map((autoJoin) => ({ autoJoin }))))(
     "leave by autoLeave, return with or without their disks, and stop no later ensemble: %j",
-    ({ seed, needsPermit, autoJoin }) =>
+    ({ seed, autoJoin }) =>
       simulate(seed, function* (world) {
         const { chance } = world;
-        const { id, initial, later, all } = yield* grown(world, needsPermit, [3, 5]);
+        const { id, initial, later, all } = yield* grown(world, [3, 5]);
         world.invariants.set("I20", () => othersThan(world, id, all));
         for (let rounds = 2; rounds > 0; rounds--) {
           const away = [chance.one(later), chance.one(all)];

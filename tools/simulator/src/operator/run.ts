@@ -17,7 +17,10 @@ import { followRemedies } from "./remedies.ts";
 const WRITE_MS = 400;
 
 /** Runs a seed to its end or to the first violation. Never rejects. */
-export function runOperator(seed: number, { trace }: { readonly trace?: (line: string) => void } = {}): Promise<EnsemblesResult> {
+export function runOperator(
+  seed: number,
+  { trace }: { readonly trace?: (line: string) => void } = {},
+): Promise<EnsemblesResult> {
   const world = new Machines(seed, trace, habitsOf(seed));
   return runStory(world, () => operate(world));
 }
@@ -26,7 +29,7 @@ function habitsOf(seed: number): Habits {
   const chance = stream(seed, "habits");
   // The servers map 0 and ids above 255 to internal ones.
   const firstId = chance.one([1, 0, 0, 11, 1001]);
-  return { firstId, hasLogDirectory: chance.happens(0.5), isBeginner: chance.happens(0.1) };
+  return { firstId, hasLogDirectory: chance.happens(0.5), isBeginner: seed % 10 === 5 };
 }
 
 function* operate(world: Machines): Story {
