@@ -10,6 +10,7 @@ import { documentedChecks } from "./documented.ts";
 import { RELEASES, REPOSITORY, readReleases } from "./releases.ts";
 import { reusedValuesChecks } from "./reused-values.ts";
 import { JOBS, matches, runChecks, secondsSince } from "./runner.ts";
+import { sharingChecks } from "./sharing.ts";
 import { upgradeChecks } from "./upgrade.ts";
 
 const HELP = `Usage: pnpm compat [options] [SELECTOR...]
@@ -59,9 +60,14 @@ async function main(): Promise<number> {
 
   const releases = readReleases(parent);
   // The longest checks start first.
-  const checks = [upgradeChecks, dataChecks, readOnlyChecks, reusedValuesChecks, documentedChecks].flatMap((checksOf) =>
-    checksOf(releases),
-  );
+  const checks = [
+    upgradeChecks,
+    sharingChecks,
+    dataChecks,
+    readOnlyChecks,
+    reusedValuesChecks,
+    documentedChecks,
+  ].flatMap((checksOf) => checksOf(releases));
   for (const selector of positionals) {
     if (!checks.some((check) => matches(check, selector))) throw new Error(`no check matches ${selector}: see --list`);
   }
