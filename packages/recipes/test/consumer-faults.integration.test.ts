@@ -1,7 +1,7 @@
 /** `consume`, with a fault at every step. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@rookery/client";
-import { FAULTS, type Run } from "@rookery/testkit/fault-injection";
+import { FAULTS, type Run, type Tree } from "@rookery/testkit/fault-injection";
 import { describe, expect } from "vitest";
 import { type ItemContext, Queue, textCodec } from "../src/index.ts";
 import { follow } from "../src/support/waiting.ts";
@@ -44,8 +44,12 @@ async function consumeHealthy(run: Run<Client>) {
     stop.abort();
     return "retry" as const;
   };
+  let stoppedMs = 0;
+  stop.signal.addEventListener("abort", () => {
+    stoppedMs = performance.now();
+  });
   await new Queue(client, "/q", { codec: textCodec }).consume(work, { signal: stop.signal, attemptsMax: 1, onFailure });
-  return seen;
+  return { ...seen, stoppingMs: performance.now() - stoppedMs };
 }
 
 /** The rival adds a job, and takes one. */
@@ -88,9 +92,12 @@ describe("a deleted lock", () => {
     ownFaults,
     ...rivalTakes,
     act: consumeHealthy,
-    check(_, { told, atEnd }) {
+    async check({ tree }, { told, atEnd }) {
       expect(told).toMatchObject({ value: { unnoticed: 0, done: 1, failures: 0 } });
-      expect([...below(atEnd, "/q"), ...below(atEnd, "/q-locks"), ...below(atEnd, "/q-failed")]).toEqual([]);
+      const leftIn = (all: Tree) => [...below(all, "/q"), ...below(all, "/q-locks"), ...below(all, "/q-failed")];
+      // A consumer that stops waits 3 s for the job's removal. On a busy machine that ends in the background.
+      if (told.status === "fulfilled" && told.value.stoppingMs < 2900) expect(leftIn(atEnd)).toEqual([]);
+      else await expect.poll(async () => leftIn(await tree())).toEqual([]);
     },
   });
 });

@@ -1,8 +1,9 @@
 /**
  * Applies each rule to every recipe, under each fault, on Rookery and on ZooKeeper. `guarantees/` has the rules' rows.
  *
- * With `FAULT_PAIRS` in the environment, each fault strikes at each request of each call, on both servers, which needs
- * Java. Without it, each call gets one fault on Rookery, which `PROPERTY_SEED` draws.
+ * With `FAULT_SINGLES=Infinity` in the environment, each fault strikes at each request of each call, on both servers,
+ * which needs Java. A number is a sample of that many faults for each call. Without it, each call gets one fault on
+ * Rookery. `PROPERTY_SEED` draws the samples.
  */
 import { randomUUID } from "node:crypto";
 import { type Client, connect } from "@rookery/client";
@@ -20,7 +21,7 @@ import type { Bench, Rule } from "./guarantees/rule.ts";
 import { STORED_STAYS } from "./guarantees/stored.ts";
 import { WRITTEN_ONCE } from "./guarantees/writes.ts";
 
-const IS_FULL = process.env.FAULT_PAIRS !== undefined;
+const SINGLES = process.env.FAULT_SINGLES;
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
 
 const RULES: Record<string, Rule> = {
@@ -34,6 +35,9 @@ const RULES: Record<string, Rule> = {
 
 /** Both look for empty containers this often, in milliseconds, so that a record which can vanish does so soon. */
 const SWEEP_MS = 50;
+
+/** How long the server keeps a session that its client has given up, in milliseconds. */
+const ORPHAN_MS = 500;
 
 const SERVERS: Record<string, () => Promise<{ readonly port: number; stop(): Promise<unknown> }>> = {
   Rookery: () => startTestServer({ containerCheckIntervalMs: SWEEP_MS }),
@@ -49,16 +53,21 @@ const SERVERS: Record<string, () => Promise<{ readonly port: number; stop(): Pro
 /** Classes that a program gets only from a recipe, or that make no calls. */
 const PARTS = ["BaseQueue", "HashRing", "QueueLock", "ReadLock", "ServiceCache", "ServiceProvider", "WriteLock"];
 
-it.each(Object.entries(RULES))("%s: every exported recipe has a row, or a reason to have none", (_, { cells, exempt }) => {
-  const isRecipe = (name: string) => /^[A-Z]/.test(name) && !name.endsWith("Error") && !PARTS.includes(name);
-  const exported = Object.entries<unknown>(recipes).flatMap(([name, value]) => (typeof value === "function" ? name : []));
-  const withRows = new Set(Object.keys(cells).map((name) => name.split(" ")[0] as string));
-  const listed = [...withRows, ...Object.values(exempt).flat()];
-  expect(listed.filter(isRecipe).sort()).toEqual(exported.filter(isRecipe).sort());
-});
+it.each(Object.entries(RULES))(
+  "%s: every exported recipe has a row, or a reason to have none",
+  (_, { cells, exempt }) => {
+    const isRecipe = (name: string) => /^[A-Z]/.test(name) && !name.endsWith("Error") && !PARTS.includes(name);
+    const exported = Object.entries<unknown>(recipes).flatMap(([name, value]) =>
+      typeof value === "function" ? name : [],
+    );
+    const withRows = new Set(Object.keys(cells).map((name) => name.split(" ")[0] as string));
+    const listed = [...withRows, ...Object.values(exempt).flat()];
+    expect(listed.filter(isRecipe).sort()).toEqual(exported.filter(isRecipe).sort());
+  },
+);
 
 // kills mutation: lost-lease-rejects, close-tells-first
-describe.each(IS_FULL ? Object.keys(SERVERS) : ["Rookery"])("on %s", (program) => {
+describe.each(SINGLES === undefined ? ["Rookery"] : Object.keys(SERVERS))("on %s", (program) => {
   let stop: () => Promise<unknown>;
   let server: TestGate;
   beforeAll(async () => {
@@ -67,6 +76,23 @@ describe.each(IS_FULL ? Object.keys(SERVERS) : ["Rookery"])("on %s", (program) =
     stop = () => server.stop().then(() => started.stop());
   });
   afterAll(() => stop());
+
+  /** The harness and {@link connectUnderFaults} may both end a session. */
+  function expireSession(id: bigint): Promise<unknown> {
+    return server.expireSession(id).catch((error) => /knows no session/.test(error.message) || Promise.reject(error));
+  }
+
+  /** A call may wait for the znodes of a session that its client has given up. The server need not take a timeout. */
+  async function connectUnderFaults(servers: string): Promise<Client> {
+    const zk = await connect(servers);
+    zk.events.on("state", (state) => {
+      if (state === "expired") {
+        const timer = setTimeout((id) => expireSession(id).catch(() => {}), ORPHAN_MS, zk.sessionId);
+        zk.events.on("state", (next) => next === "closed" && clearTimeout(timer));
+      }
+    });
+    return zk;
+  }
 
   async function benchOfTest(): Promise<Bench> {
     const chroot = `/${randomUUID()}`;
@@ -89,12 +115,12 @@ describe.each(IS_FULL ? Object.keys(SERVERS) : ["Rookery"])("on %s", (program) =
       it("the rule holds under faults", { timeout: 600_000 }, async () => {
         const runs = await injectFaults({
           ...cell.underFaults,
-          server,
-          connect: (servers) => connect(servers),
+          server: { port: server.port, expireSession },
+          connect: connectUnderFaults,
           // Each rule has its own check of what a failed call may leave.
           mayChange: () => true,
           seed: SEED + at,
-          singlesMax: IS_FULL ? Number.POSITIVE_INFINITY : 1,
+          singlesMax: Number(SINGLES ?? 1),
         });
         expect(runs).toBeGreaterThan(1);
       });

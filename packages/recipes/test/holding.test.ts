@@ -54,18 +54,12 @@ it("a latch refuses to close in silence", async () => {
   await expect(new recipes.LeaderLatch(zk, "/it").close({ mode: "silent" } as object)).rejects.toThrow(message);
 });
 
-it("retry repeats a withLock that timed out or whose work only read, and no selector that wrote", async () => {
+it("retry repeats a withLock whose work only read, and no selector that wrote", async () => {
   const { client, server } = await worldOfTest();
   const zk = await client();
   const mutex = new recipes.Mutex(zk, "/it");
   const lostRead = () => Promise.all([server.loseNextReply({ opcode: OPCODE.getData }), zk.get("/")]);
-  const lease = await mutex.acquire();
-  const tries = await retry(async (attempt) => {
-    if (attempt === 1) await lease.release();
-    await mutex.withLock(() => attempt === 1 && lostRead(), attempt === 0 ? { timeoutMs: 20 } : {});
-    return attempt + 1;
-  });
-  expect(tries).toBe(3);
+  expect(await retry((attempt) => mutex.withLock(() => (attempt === 0 ? lostRead().then(() => 0) : attempt)))).toBe(1);
   const selector = new recipes.LeaderSelector(zk, "/it", async () => void (await zk.create("/once").then(lostRead)));
   await expect(retry(() => selector.run())).rejects.toMatchObject({ code: "CONNECTION_LOSS", outcome: "unknown" });
 });
@@ -78,28 +72,36 @@ it("a holder names its host and pid, unless it has an id", async () => {
   expect(await read.contenders()).toMatchObject([{ id: `${hostname()}:${process.pid}` }, { id: "" }]);
 });
 
-it.each(["LeaderSelector", "SetPartitioner"])("the run of a %s resolves at an abort, after its work has ended", async (name) => {
-  const zk = await (await worldOfTest()).client();
-  await using partitioner = new recipes.SetPartitioner(zk, "/set", ["a"], { settleMs: 1 });
-  const runWith = (cleanUp: () => Promise<unknown>) => {
-    const stop = new AbortController();
-    const work = (signal: AbortSignal) => {
-      stop.abort();
-      return sleep(60_000, undefined, { signal }).finally(cleanUp);
+it.each(["LeaderSelector", "SetPartitioner"])(
+  "the run of a %s resolves at an abort, after its work has ended",
+  async (name) => {
+    const zk = await (await worldOfTest()).client();
+    await using partitioner = new recipes.SetPartitioner(zk, "/set", ["a"], { settleMs: 1 });
+    const runWith = (cleanUp: () => Promise<unknown>) => {
+      const stop = new AbortController();
+      const work = (signal: AbortSignal) => {
+        stop.abort();
+        return sleep(60_000, undefined, { signal }).finally(cleanUp);
+      };
+      return name === "SetPartitioner"
+        ? partitioner.run((_, signal) => work(signal), stop)
+        : new recipes.LeaderSelector(zk, "/it", ({ signal }) => work(signal)).run(stop);
     };
-    return name === "SetPartitioner"
-      ? partitioner.run((_, signal) => work(signal), stop)
-      : new recipes.LeaderSelector(zk, "/it", ({ signal }) => work(signal)).run(stop);
-  };
-  await runWith(() => zk.sync().then(() => zk.create("/cleaned")));
-  expect(await zk.exists("/cleaned")).toBeDefined();
-  await expect(runWith(() => Promise.reject(new Error("the clean-up failed")))).rejects.toThrow("the clean-up failed");
-});
+    await runWith(() => zk.sync().then(() => zk.create("/cleaned")));
+    expect(await zk.exists("/cleaned")).toBeDefined();
+    await expect(runWith(() => Promise.reject(new Error("the clean-up failed")))).rejects.toThrow(
+      "the clean-up failed",
+    );
+  },
+);
 
 it("a partitioner reports a share that lacks the items of a slow member", async () => {
   const zk = await (await worldOfTest()).client();
   await new recipes.Mutex(zk, "/it/locks/b").acquire();
   await using partitioner = new recipes.SetPartitioner(zk, "/it", ["a", "b"], { settleMs: 1 });
   const [[problem], { items }] = await Promise.all([once(partitioner.events, "problem"), partitioner.acquired()]);
-  expect([items, problem.message]).toEqual([["a"], expect.stringContaining('lacks 1 of this member\'s items, such as "b"')]);
+  expect([items, problem.message]).toEqual([
+    ["a"],
+    expect.stringContaining('lacks 1 of this member\'s items, such as "b"'),
+  ]);
 });

@@ -1,6 +1,7 @@
-/** Leases on three real servers of Rookery and of ZooKeeper, with their default timing. */
+/** Leases and lost writes on three real servers of Rookery and of ZooKeeper, with their default timing. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@rookery/client";
+import { startTestGate } from "@rookery/server/testing";
 import { Links } from "@rookery/testkit/links";
 import { freePort } from "@rookery/testkit/ports";
 import { modeOf, type Program, rookery, Server, startEnsemble } from "@rookery/testkit/server";
@@ -12,6 +13,8 @@ import { HOLDERS } from "./lease-holders.ts";
 const IDS = [1, 2, 3];
 const LIMITS = { initLimit: 10, syncLimit: 5 };
 const LONG = { timeout: 600_000 };
+/** A link that is this slow, in milliseconds, outlasts a reconnect and causes no election. */
+const SLOW_MS = 600;
 const PROGRAMS: Record<string, () => Program | Promise<Program>> = {
   Rookery: () => rookery(),
   ZooKeeper: () => zookeeper({ flags: ["-Xmx128m", "-XX:TieredStopAtLevel=1"] }),
@@ -131,5 +134,40 @@ describe.each(Object.entries(PROGRAMS))("leases on %s", (_, program) => {
       links.cut(other, id);
     }
     expect(await wasAborted).toBe(true);
+  });
+});
+
+describe.each(Object.entries(PROGRAMS))("a lost write on %s", (_, program) => {
+  it("the first read after a reconnect shows the write, if that ever takes effect", LONG, async () => {
+    const { servers, links } = await startLinked(await program());
+    const [follower, leader] = [await withMode(servers, "follower"), await withMode(servers, "leader")];
+    const [near, far] = [follower, leader].map((server) => servers.indexOf(server) + 1) as [number, number];
+    const slowWays = {
+      "a slow commit": () => IDS.map((id) => links.delay(far, id, SLOW_MS)),
+      "a slow forward": () => links.delay(near, far, SLOW_MS),
+    };
+    const finals: string[] = [];
+    for (const [name, slowDown] of Object.entries(slowWays)) {
+      await using first = await startTestGate({ server: follower.port });
+      await using second = await startTestGate({ server: leader.port });
+      second.refuseConnections(true);
+      await using zk = await connect([first.connectString, second.connectString]);
+      await zk.createOrSet("/value", "old");
+      second.refuseConnections(false);
+      first.refuseConnections(true);
+      slowDown();
+      const writing = zk.set("/value", "new").catch(() => {});
+      await sleep(SLOW_MS / 5);
+      await first.dropConnections();
+      await writing;
+      const seen = `${(await zk.get("/value")).data}`;
+      // This write takes the same ways as the lost one, and comes after it.
+      const witness = await open([follower]);
+      await witness.createOrSet("/later", "");
+      links.heal();
+      finals.push(`${(await witness.get("/value")).data}`);
+      expect(seen, name).toBe(finals.at(-1));
+    }
+    expect(finals).toContain("new");
   });
 });

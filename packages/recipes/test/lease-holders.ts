@@ -21,7 +21,7 @@ export type Work = (lease: { readonly signal: AbortSignal; readonly token: bigin
 export type Holder = (zk: Client, path: string, work: Work, limits?: WaitOptions) => Promise<void>;
 
 /** Works on the queue's one job. That fails each time, so that it stays for the next holder. */
-export async function holdJob(queue: BaseQueue<unknown>, work: Work, limits: WaitOptions = {}): Promise<void> {
+export async function holdJob<T>(queue: BaseQueue<T>, work: Work, limits: WaitOptions = {}): Promise<void> {
   const stop = new AbortController();
   const unfollow = follow(stop, [limits.signal]);
   const handler = async (_: unknown, context: Parameters<Work>[0]) => {
@@ -44,7 +44,7 @@ export const HOLDERS = {
     await latch.start(limits);
     await work(await latch.awaitLeadership(limits));
   },
-  LeaderSelector: (zk, path, work, limits?) => new LeaderSelector(zk, path, work, limits?).run(limits),
+  LeaderSelector: (zk, path, work, limits?) => new LeaderSelector(zk, path, work).run(limits),
   async job(zk, path, work, limits?) {
     const jobs = new JobQueue(zk, path);
     await jobs.add("", { jobId: "the only one", ...limits });

@@ -65,7 +65,12 @@ it.each<[string, (path: string) => Promise<unknown[]>, unknown]>([
     async (path) => {
       await using discovery = new recipes.ServiceDiscovery(writer, path);
       const at = (port: number) => recipes.serviceInstance({ name: "mail", id: "1", address: "a", port });
-      const calls = [discovery.register(at(1)), discovery.unregister(at(1)), discovery.register(at(2)), discovery.update(at(3))];
+      const calls = [
+        discovery.register(at(1)),
+        discovery.unregister(at(1)),
+        discovery.register(at(2)),
+        discovery.update(at(3)),
+      ];
       return await Promise.all([...calls, discovery.find("mail", "1").then((found) => found?.port)]);
     },
     3,
@@ -83,7 +88,12 @@ it.each<[string, (path: string) => Promise<unknown[]>, unknown]>([
     "Log",
     (path) => {
       const log = new recipes.Log(writer, path, text);
-      return Promise.all([log.append("a"), log.append("b"), log.truncateBefore(2), log.bounds().then(({ first }) => first)]);
+      return Promise.all([
+        log.append("a"),
+        log.append("b"),
+        log.truncateBefore(2),
+        log.bounds().then(({ first }) => first),
+      ]);
     },
     2,
   ],

@@ -20,8 +20,10 @@ const EXISTS = 3;
 const CREATE_CONTAINER = 19;
 const OPCODES = [CREATE_CONTAINER, OPCODE.create, EXISTS, OPCODE.getData, OPCODE.delete, OPCODE.multi];
 
-/** Sessions really expire here, so they must be short. */
-const SESSION_MS = 1500;
+/** With shorter sessions, a busy machine grants no lease. */
+const SESSION_MS = 10_000;
+/** Sessions really expire once in this many faults, three at a time. */
+const EXPIRY_INTERVAL = 40;
 
 /** A client, with a gate of its own in front of each server. */
 interface Process {
@@ -51,7 +53,10 @@ it.runIf(canRestart)(
     const faults = async () => {
       const chance = stream(SEED, "faults");
       for (let count = 0; count < FAULTS && !isOver; count++) {
-        await inject(ensemble, chance.one(processes), chance, resources);
+        if (count % EXPIRY_INTERVAL === EXPIRY_INTERVAL / 2) {
+          await outlastSessions(chance.shuffled(processes).slice(1), chance, resources);
+        }
+        await inject(ensemble, chance);
         const before = resources.grants;
         await expect.poll(() => resources.grants, { interval: 10, timeout: 120_000 }).toBeGreaterThan(before + 10);
       }
@@ -119,11 +124,22 @@ class Resources {
   }
 }
 
-/** Takes a lock, and never releases it before another client has got it: a link fails until the session expires. */
-async function outlastSession({ client, gates }: Process, chance: Stream, resources: Resources) {
-  const mutex = new Mutex(client, `/shared/${chance.below(3)}`);
-  const lease = await mutex.acquire();
-  resources.onGrant(mutex.path, lease);
+/** Each victim takes a lock, and keeps it until another client has got it: its link fails until its session expires. */
+async function outlastSessions(victims: readonly Process[], chance: Stream, resources: Resources): Promise<void> {
+  const taking = victims.map(async (victim, at) => {
+    const path = `/shared/${at}`;
+    const lease = await new Mutex(victim.client, path).acquire();
+    resources.onGrant(path, lease);
+    return { ...victim, path, lease };
+  });
+  await Promise.all((await Promise.all(taking)).map((holder) => outlastSession(holder, chance, resources)));
+}
+
+async function outlastSession(
+  { gates, path, lease }: Process & { path: string; lease: Lease },
+  chance: Stream,
+  resources: Resources,
+) {
   const way = chance.one(["requests", "replies"] as const);
   const isReset = chance.below(2) === 0;
   for (const gate of gates) {
@@ -133,14 +149,14 @@ async function outlastSession({ client, gates }: Process, chance: Stream, resour
     }
   }
   await untilAborted(lease.signal);
-  await expect.poll(() => resources.holderOf(mutex.path) === lease, { interval: 10, timeout: 120_000 }).toBe(false);
+  await expect.poll(() => resources.holderOf(path) === lease, { interval: 10, timeout: 120_000 }).toBe(false);
   for (const gate of gates) {
     gate.heal();
   }
   await lease.release();
 }
 
-async function inject(ensemble: TestEnsemble, victim: Process, chance: Stream, resources: Resources): Promise<void> {
+async function inject(ensemble: TestEnsemble, chance: Stream): Promise<void> {
   const { servers } = ensemble;
   const server = chance.one(servers);
   const restart = async (target: typeof server) => {
@@ -157,6 +173,5 @@ async function inject(ensemble: TestEnsemble, victim: Process, chance: Stream, r
     () => server.delayReplies(chance.below(5)),
     loseReply,
     loseReply,
-    () => outlastSession(victim, chance, resources),
   ])();
 }

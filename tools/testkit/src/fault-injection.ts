@@ -101,7 +101,9 @@ export interface Scenario<Client, Result, Prepared = undefined> {
   readonly needsOpenParent?: boolean;
   /** How many runs get two faults. Default: `FAULT_PAIRS` in the environment, or 20. */
   readonly pairs?: number;
-  /** Chooses the pairs. Default: `PROPERTY_SEED` in the environment, or 1. */
+  /** Runs only single faults, and at most this many: no pairs, no rival and no locked parent. */
+  readonly singlesMax?: number;
+  /** Chooses the pairs and the single faults. Default: `PROPERTY_SEED` in the environment, or 1. */
   readonly seed?: number;
   /** Runs only this plan, as a failure names it: `lost-reply@1 timeout@3`. */
   readonly replay?: string;
@@ -175,10 +177,13 @@ export async function injectFaults<Client extends FaultClient, Result, Prepared 
       inSlots(plans, scenario.concurrency ?? 16, (plan, slot) => runOnce(scenario, plan, reference, timeouts, slot));
     const [{ steps, tree }] = (await runAll([[]])) as [Report];
     if (steps === 0) throw new Error("the scenario sends no request through run.client");
+    const singles = [...extend([], steps), parsePlan("outage@0")];
+    if (scenario.singlesMax !== undefined && scenario.replay === undefined) {
+      return 1 + (await runAll(stream(seed, "singles").shuffled(singles).slice(0, scenario.singlesMax))).length;
+    }
     const orders = scenario.checkRival === undefined ? ["rival@0", `rival@${AFTER_THE_CALL}`] : [];
     reference = { tree, serial: (await runAll(orders.map(parsePlan))).map(({ outcome }) => outcome) };
     if (scenario.replay !== undefined) return (await runAll([parsePlan(scenario.replay)])).length;
-    const singles = [...extend([], steps), parsePlan("outage@0")];
     const reports = await runAll(singles);
     const all = singles.flatMap((plan, at) => extend(plan, (reports[at] as Report).steps));
     const drawn = stream(seed, "pairs").shuffled(all).slice(0, pairs);

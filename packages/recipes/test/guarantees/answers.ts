@@ -244,7 +244,9 @@ function cellOf(given: Row<unknown>, ask: Ask): Cell {
         }
       },
     }),
-    checks: { "an answer shows a write on a server that lags until a sync": (bench) => onLaggingServer(bench, given, ask) },
+    checks: {
+      "an answer shows a write on a server that lags until a sync": (bench) => onLaggingServer(bench, given, ask),
+    },
   };
 }
 
@@ -255,7 +257,19 @@ const cells = Object.entries(ROWS).flatMap(([name, given]) =>
 export const CURRENT_ANSWERS: Rule = {
   cells: Object.fromEntries(cells),
   exempt: {
-    "answers from a local copy, which is eventually consistent": [...CACHES, "GroupMember", "SharedCount", "SharedValue"],
-    "makes no read for its caller": ["DoubleBarrier", "IdGenerator", "MultiLock", "PersistentNode", "SetPartitioner", "TransactionParticipant"],
+    "answers from a local copy, which is eventually consistent": [
+      ...CACHES,
+      "GroupMember",
+      "SharedCount",
+      "SharedValue",
+    ],
+    "makes no read for its caller": [
+      "DoubleBarrier",
+      "IdGenerator",
+      "MultiLock",
+      "PersistentNode",
+      "SetPartitioner",
+      "TransactionParticipant",
+    ],
   },
 };

@@ -7,7 +7,22 @@ import { Deferred } from "../../src/support/deferred.ts";
 import { HOLDERS, type Holder, holdJob, type Work } from "../lease-holders.ts";
 import { OPCODE, untilAborted } from "../world.ts";
 import { queueRows, TEXT } from "./queues.ts";
-import { BARRIERS, type Bench, CACHES, type Case, type Cell, caseOf, cellsOf, expectInterrupted, isOnlyDisconnected, LOCKS, MEMBERS, type Rule, TRANSACTIONS, VALUES } from "./rule.ts";
+import {
+  BARRIERS,
+  type Bench,
+  CACHES,
+  type Case,
+  type Cell,
+  caseOf,
+  cellsOf,
+  expectInterrupted,
+  isOnlyDisconnected,
+  LOCKS,
+  MEMBERS,
+  type Rule,
+  TRANSACTIONS,
+  VALUES,
+} from "./rule.ts";
 
 type Lease = Parameters<Work>[0];
 
@@ -35,7 +50,16 @@ const ROWS: Record<string, Row> = {
 };
 
 const exempt = {
-  "gives no lease": [...BARRIERS, ...CACHES, ...MEMBERS, ...VALUES, ...TRANSACTIONS, "IdGenerator", "Log", "ServiceDiscovery"],
+  "gives no lease": [
+    ...BARRIERS,
+    ...CACHES,
+    ...MEMBERS,
+    ...VALUES,
+    ...TRANSACTIONS,
+    "IdGenerator",
+    "Log",
+    "ServiceDiscovery",
+  ],
 };
 
 /** The work of these is the body of a call, which must not report success. The others only yield their leases. */
@@ -137,9 +161,14 @@ function endings(row: Row, name: string): NonNullable<Cell["checks"]> {
   };
 
   return {
-    "a lease survives a broken connection": survives(({ server }, zk) => server.dropConnections({ session: zk.sessionId })),
+    "a lease survives a broken connection": survives(({ server }, zk) =>
+      server.dropConnections({ session: zk.sessionId }),
+    ),
     "a lease survives a lost reply": survives(({ server }, zk) =>
-      Promise.all([server.loseNextReply({ opcode: OPCODE.setData, session: zk.sessionId }), zk.set("/", "").catch(() => {})]),
+      Promise.all([
+        server.loseNextReply({ opcode: OPCODE.setData, session: zk.sessionId }),
+        zk.set("/", "").catch(() => {}),
+      ]),
     ),
     "a lease ends with an expired session": endsWith(({ server }, zk) => server.expireSession(zk.sessionId)),
     "a lease ends with a closed client": endsWith((_, zk) => zk.close()),

@@ -6,7 +6,17 @@ import type { Client } from "@rookery/client";
 import { expect } from "vitest";
 import * as recipes from "../../src/index.ts";
 import { queueRows, TEXT } from "./queues.ts";
-import { BARRIERS, CACHES, type Cell, caseOf, cellsOf, expectInterrupted, isOnlyDisconnected, MEMBERS, type Rule } from "./rule.ts";
+import {
+  BARRIERS,
+  CACHES,
+  type Cell,
+  caseOf,
+  cellsOf,
+  expectInterrupted,
+  isOnlyDisconnected,
+  MEMBERS,
+  type Rule,
+} from "./rule.ts";
 import { WRITERS } from "./writes.ts";
 
 export type Call = (options: recipes.WaitOptions) => Promise<unknown>;
@@ -34,7 +44,9 @@ export const CALLERS: Record<string, Caller> = {
   },
   LeaderSelector: (zk, path) => (options) => new recipes.LeaderSelector(zk, path, noop).run(options),
   Locks: locking((zk, path) => new recipes.Locks(zk, path).get("key")),
-  MultiLock: locking((zk, path) => new recipes.MultiLock([..."abc"].map((key) => new recipes.Locks(zk, path).get(key)))),
+  MultiLock: locking(
+    (zk, path) => new recipes.MultiLock([..."abc"].map((key) => new recipes.Locks(zk, path).get(key))),
+  ),
   Mutex: locking((zk, path) => new recipes.Mutex(zk, path)),
   ReadWriteLock: locking((zk, path) => new recipes.ReadWriteLock(zk, path).write),
   Semaphore: locking((zk, path) => new recipes.Semaphore(zk, path, { limit: 50 })),
@@ -57,11 +69,12 @@ export const CALLERS: Record<string, Caller> = {
 /** More callers than can be served in their time, and then one that has time. */
 const TIMEOUTS_MS = [0, 1, 2, 4];
 
-function cellOf(caller: Caller): Cell {
+function cellOf(caller: Caller, name: string): Cell {
   return {
     underFaults: caseOf({
       prepare: async ({ client }) => caller(client, "/it", TIMEOUTS_MS.length + 2),
-      act: ({ limits }, call) => Promise.allSettled([...TIMEOUTS_MS.map((timeoutMs) => call({ timeoutMs })), call(limits)]),
+      act: ({ limits }, call) =>
+        Promise.allSettled([...TIMEOUTS_MS.map((timeoutMs) => call({ timeoutMs })), call(limits)]),
       async check(run, { told, prepared: call }) {
         const calls = (told as Extract<typeof told, { status: "fulfilled" }>).value;
         for (const each of calls) {
@@ -69,7 +82,7 @@ function cellOf(caller: Caller): Cell {
             expectInterrupted(run, each);
           }
         }
-        if (isOnlyDisconnected(run)) {
+        if (WRITERS[name]?.reportsLoss ? run.injected.length === 0 : isOnlyDisconnected(run)) {
           expect(calls.at(-1)).toMatchObject({ status: "fulfilled" });
         }
         // Those that were refused have left nothing in the way.
@@ -82,7 +95,14 @@ function cellOf(caller: Caller): Cell {
 export const OVERLOAD: Rule = {
   cells: cellsOf(CALLERS, cellOf),
   exempt: {
-    "its callers wait for one event, and not for each other": [...BARRIERS, ...CACHES, ...MEMBERS, "IdGenerator", "SetPartitioner", "TransactionParticipant"],
+    "its callers wait for one event, and not for each other": [
+      ...BARRIERS,
+      ...CACHES,
+      ...MEMBERS,
+      "IdGenerator",
+      "SetPartitioner",
+      "TransactionParticipant",
+    ],
     "its writes queue as those of an AtomicValue": ["SharedCount", "SharedValue"],
     "its queries run side by side, and a process registers few instances": ["ServiceDiscovery"],
   },

@@ -5,7 +5,10 @@ import type { Ending, Run, Scenario } from "@rookery/testkit/fault-injection";
 import { expect } from "vitest";
 
 /** A call under faults, and its check. The table supplies the server and the faults. */
-export type Case<Result = unknown, Prepared = unknown> = Pick<Scenario<Client, Result, Prepared>, "prepare" | "act" | "check">;
+export type Case<Result = unknown, Prepared = unknown> = Pick<
+  Scenario<Client, Result, Prepared>,
+  "prepare" | "act" | "check"
+>;
 
 /** A server behind a gate, with a chroot for one test. */
 export interface Bench {
@@ -29,7 +32,10 @@ export interface Rule {
   readonly exempt: Readonly<Record<string, readonly string[]>>;
 }
 
-export function cellsOf<Row>(rows: Readonly<Record<string, Row>>, cellOf: (row: Row, name: string) => Cell): Rule["cells"] {
+export function cellsOf<Row>(
+  rows: Readonly<Record<string, Row>>,
+  cellOf: (row: Row, name: string) => Cell,
+): Rule["cells"] {
   return Object.fromEntries(Object.entries(rows).map(([name, row]) => [name, cellOf(row, name)]));
 }
 

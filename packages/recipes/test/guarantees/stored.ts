@@ -142,4 +142,7 @@ function recordCell(name: string): Cell {
 
 const records = Object.keys(usesOf(undefined as never, {})).map((name) => [`${name} below a record`, recordCell(name)]);
 
-export const STORED_STAYS: Rule = { cells: { ...cellsOf(VALUES, valueCell), ...Object.fromEntries(records) }, exempt: {} };
+export const STORED_STAYS: Rule = {
+  cells: { ...cellsOf(VALUES, valueCell), ...Object.fromEntries(records) },
+  exempt: {},
+};

@@ -4,13 +4,28 @@ import { expect } from "vitest";
 import * as recipes from "../../src/index.ts";
 import { OPCODE } from "../world.ts";
 import { type OpenQueue, queueRows, TEXT } from "./queues.ts";
-import { BARRIERS, type Bench, CACHES, type Case, type Cell, caseOf, cellsOf, ELECTIONS, expectInterrupted, LOCKS, MEMBERS, type Rule } from "./rule.ts";
+import {
+  BARRIERS,
+  type Bench,
+  CACHES,
+  type Case,
+  type Cell,
+  caseOf,
+  cellsOf,
+  ELECTIONS,
+  expectInterrupted,
+  LOCKS,
+  MEMBERS,
+  type Rule,
+} from "./rule.ts";
 
 export interface Writer<Recipe = unknown> {
   open(zk: Client, path: string): Recipe | Promise<Recipe>;
   write(recipe: Recipe, limits: recipes.WaitOptions): Promise<unknown>;
   /** How often the write has taken effect. It gets a recipe that was opened afterwards. */
   count(recipe: Recipe): number | Promise<number>;
+  /** True if it reports a lost reply to its caller, and does not find out what became of the write. */
+  readonly reportsLoss?: boolean;
 }
 
 const writer = <Recipe>(given: Writer<Recipe>) => given as Writer;
@@ -34,6 +49,7 @@ export const WRITERS: Record<string, Writer> = {
     },
     write: (config, limits) => config.update("size", (size) => size + 1, limits),
     count: (config) => config.values.size,
+    reportsLoss: true,
   }),
   "Counter increment": writer({
     open: (zk, path) => new recipes.Counter(zk, path),
@@ -86,7 +102,7 @@ function writtenOnce(row: Writer): Case {
     act: ({ client, limits }, recipe) =>
       retry(async () => {
         await row.write(recipe, limits);
-        await client.exists(PATH, limits);
+        await client.exists(PATH);
       }),
     async check(run, { told }) {
       expectInterrupted(run, told);
@@ -108,8 +124,9 @@ function lostReplies(row: Writer): NonNullable<Cell["checks"]> {
       await expect(retry(act)).rejects.toMatchObject({ code: "CONNECTION_LOSS", outcome: "unknown" });
       expect(await countOf(row, zk)).toBe(1);
     },
-    "a write succeeds once after a lost reply": (bench) => afterLostReply(bench, row, false),
-    "a write is not reported as not applied after a lost reply and an expiry": (bench) => afterLostReply(bench, row, true),
+    "a write takes effect once after a lost reply": (bench) => afterLostReply(bench, row, false),
+    "a write is not reported as not applied after a lost reply and an expiry": (bench) =>
+      afterLostReply(bench, row, true),
   };
 }
 
@@ -123,7 +140,7 @@ async function afterLostReply({ server, client }: Bench, row: Writer, isExpired:
   await lost;
   if (isExpired) {
     await server.expireSession(sessionId);
-  } else {
+  } else if (row.reportsLoss !== true) {
     expect(await writing).not.toBeInstanceOf(Error);
   }
   const result = await writing;
@@ -170,6 +187,11 @@ export const WRITTEN_ONCE: Rule = {
   exempt: {
     "only reads": CACHES,
     "writes only its place in a queue, which the rules of leases cover": [...LOCKS, ...ELECTIONS, "SetPartitioner"],
-    "writes a znode of a fixed name, so a repetition changes nothing": [...BARRIERS, ...MEMBERS, "ServiceDiscovery", "TransactionParticipant"],
+    "writes a znode of a fixed name, so a repetition changes nothing": [
+      ...BARRIERS,
+      ...MEMBERS,
+      "ServiceDiscovery",
+      "TransactionParticipant",
+    ],
   },
 };
