@@ -87,7 +87,18 @@ const ROWS: Record<string, Row<unknown>> = {
   JobQueue: row<recipes.JobQueue<string>>({
     open: (zk, path) => new recipes.JobQueue(zk, path, text),
     write: (queue, limits) => queue.add("a", { jobId: "id", ...limits }),
-    asks: { ...QUEUE_ASKS, has: (queue) => queue.has("id"), remove: (queue) => queue.remove("id") },
+    asks: {
+      ...QUEUE_ASKS,
+      has: (queue) => queue.has("id"),
+      remove: (queue) => queue.remove("id"),
+      get: async (queue) => (await queue.get("id")) !== undefined,
+      list: async (queue) => (await queue.list()).jobs.length === 1,
+    },
+  }),
+  "JobQueue pause": row({
+    open: (zk, path) => new recipes.JobQueue(zk, path, text),
+    write: (queue, limits) => queue.pause(limits),
+    asks: { isPaused: (queue) => queue.isPaused() },
   }),
   "JobQueue schedule": row({
     open: (zk, path) => new recipes.JobQueue(zk, path, text),
