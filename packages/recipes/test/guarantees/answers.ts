@@ -87,7 +87,18 @@ const ROWS: Record<string, Row<unknown>> = {
   JobQueue: row<recipes.JobQueue<string>>({
     open: (zk, path) => new recipes.JobQueue(zk, path, text),
     write: (queue, limits) => queue.add("a", { jobId: "id", ...limits }),
-    asks: { ...QUEUE_ASKS, has: (queue) => queue.has("id"), remove: (queue) => queue.remove("id") },
+    asks: {
+      ...QUEUE_ASKS,
+      has: (queue) => queue.has("id"),
+      remove: (queue) => queue.remove("id"),
+      get: async (queue) => (await queue.get("id")) !== undefined,
+      list: async (queue) => (await queue.list()).jobs.length === 1,
+    },
+  }),
+  "JobQueue pause": row({
+    open: (zk, path) => new recipes.JobQueue(zk, path, text),
+    write: (queue, limits) => queue.pause(limits),
+    asks: { isPaused: (queue) => queue.isPaused() },
   }),
   "JobQueue schedule": row({
     open: (zk, path) => new recipes.JobQueue(zk, path, text),
@@ -244,7 +255,9 @@ function cellOf(given: Row<unknown>, ask: Ask): Cell {
         }
       },
     }),
-    checks: { "an answer shows a write on a server that lags until a sync": (bench) => onLaggingServer(bench, given, ask) },
+    checks: {
+      "an answer shows a write on a server that lags until a sync": (bench) => onLaggingServer(bench, given, ask),
+    },
   };
 }
 
@@ -255,7 +268,19 @@ const cells = Object.entries(ROWS).flatMap(([name, given]) =>
 export const CURRENT_ANSWERS: Rule = {
   cells: Object.fromEntries(cells),
   exempt: {
-    "answers from a local copy, which is eventually consistent": [...CACHES, "GroupMember", "SharedCount", "SharedValue"],
-    "makes no read for its caller": ["DoubleBarrier", "IdGenerator", "MultiLock", "PersistentNode", "SetPartitioner", "TransactionParticipant"],
+    "answers from a local copy, which is eventually consistent": [
+      ...CACHES,
+      "GroupMember",
+      "SharedCount",
+      "SharedValue",
+    ],
+    "makes no read for its caller": [
+      "DoubleBarrier",
+      "IdGenerator",
+      "MultiLock",
+      "PersistentNode",
+      "SetPartitioner",
+      "TransactionParticipant",
+    ],
   },
 };
