@@ -93,7 +93,10 @@ it("the operator's six tasks lose no job and no lock, and run no job twice", { t
   });
   let said = "";
   using _ = {
-    [Symbol.dispose]: () => void (said = output().replace(/^.*(works on|completed|first attempt).*\n/gm, "")),
+    // The directory is removed before a failure is reported.
+    [Symbol.dispose]() {
+      said = output().replace(/^.*(works on|completed|first attempt).*\n/gm, "");
+    },
   };
   onTestFailed(() =>
     console.error(
