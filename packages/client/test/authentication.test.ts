@@ -1,9 +1,13 @@
 import { writeFileSync } from "node:fs";
+import { connect as connectTcp, type Socket } from "node:net";
 import { join } from "node:path";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { clientWith, GssapiCaller, keytabOf, newKey } from "@rookery/credentials/internal";
-import { startTestServer } from "@rookery/server/testing";
+import { startTestGate, startTestServer } from "@rookery/server/testing";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { connectIn } from "../src/client.ts";
+import { type Environment, realEnvironment } from "../src/environment.ts";
 import { connect, createClient } from "../src/index.ts";
 
 const sasl = { users: new Map([["bob", "bobsecret"]]) };
@@ -152,6 +156,40 @@ describe("a session with Kerberos", () => {
     await expect.poll(() => failures.length === 0 && bob.state).toBe("connected");
     expect(await bob.whoAmI()).toContainEqual({ scheme: "sasl", id: "bob@R" });
     expect(await bob.exists("/mine")).toBeDefined();
+  });
+
+  it.each([
+    ["is not asked while the first authenticates for a second", 1000, 1],
+    ["is left when the first has authenticated after all", 5000, 2],
+  ])("a second server %s", async (_, slowMs, dials) => {
+    await using started = await start();
+    const { server, options } = started;
+    await using silent = await startTestGate({ server: server.port });
+    silent.pause();
+    const sockets: Socket[] = [];
+    const timers = new Map<() => void, number>();
+    const environment: Environment = {
+      ...realEnvironment,
+      after(ms, act) {
+        timers.set(act, ms);
+        return { stop: () => void timers.delete(act) };
+      },
+      dial() {
+        const socket = connectTcp({ host: "127.0.0.1", port: sockets.length === 0 ? server.port : silent.port });
+        sockets.push(socket);
+        return socket;
+      },
+    };
+    const begin = async () => {
+      await nextIteration();
+      for (const [act, ms] of Array.from(timers)) if (ms <= slowMs) act();
+      await nextIteration();
+      return options.sasl.begin();
+    };
+    const slow = { ...options, sasl: { ...options.sasl, begin } };
+    await using bob = await connectIn(environment, "127.0.0.1:1,127.0.0.1:2", slow);
+    expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false, true].slice(0, dials));
+    expect(await bob.whoAmI()).toContainEqual({ scheme: "sasl", id: "bob@R" });
   });
 
   it("a Kerberos session ends when the KDC refuses the client", async () => {

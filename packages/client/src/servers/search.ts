@@ -72,6 +72,8 @@ export class Search {
   private readonly attempts = new Set<Connection>();
   /** The errors of attempts that were ended because another server was faster. */
   private readonly overtaken = new WeakSet<Error>();
+  /** The attempt whose server has granted the session, while it authenticates and is not overdue. */
+  private authenticating: { readonly connection: Connection; readonly over: Promise<void>; end(): void } | undefined;
   private isFallingBack = false;
   /** The functions that end the current pauses early. */
   private readonly pauses = new Set<() => void>();
@@ -123,6 +125,23 @@ export class Search {
    * asked for a session.
    */
   granted(connection: Connection): void {
+    this.endAllBut(connection);
+    if (this.options.sasl === undefined) return;
+    // Another attempt would resume the new session, and so take it from this server.
+    let resolve = () => {};
+    const over = new Promise<void>((given) => {
+      resolve = given;
+    });
+    const end = () => {
+      timer.stop();
+      if (this.authenticating?.connection === connection) this.authenticating = undefined;
+      resolve();
+    };
+    const timer = this.environment.after(this.resumeStaggerMs, end);
+    this.authenticating = { connection, over, end };
+  }
+
+  private endAllBut(connection: Connection): void {
     for (const attempt of Array.from(this.attempts)) {
       if (attempt !== connection) {
         const error = new Error(`${connection.name} was faster than ${attempt.name}`);
@@ -132,8 +151,9 @@ export class Search {
     }
   }
 
-  /** Called when the handshake with this server has succeeded. */
+  /** Called when the handshake with this server has succeeded. A session has one connection, so other attempts end. */
   found(connection: Connection): void {
+    this.endAllBut(connection);
     this.lastServer = connection.name;
     this.preferredServer = "";
     this.wake();
@@ -250,11 +270,13 @@ export class Search {
 
   /** How long a server may be silent before the next one is tried in parallel. */
   private get staggerMs(): number {
-    const { host } = this;
-    const timeoutMs = Math.min(this.options.sessionTimeoutMs, host.timeoutMs);
-    // Two servers that resume the same session would take it from each other. So a slow server gets more time before
-    // the next is tried.
-    return host.isGlobal ? timeoutMs / 6 : Math.min(timeoutMs * STAGGER_FRACTION, STAGGER_MS_MAX);
+    const timeoutMs = Math.min(this.options.sessionTimeoutMs, this.host.timeoutMs);
+    return this.host.isGlobal ? this.resumeStaggerMs : Math.min(timeoutMs * STAGGER_FRACTION, STAGGER_MS_MAX);
+  }
+
+  /** Two servers that resume the same session would take it from each other, so a slow one gets more time. */
+  private get resumeStaggerMs(): number {
+    return Math.min(this.options.sessionTimeoutMs, this.host.timeoutMs) / 6;
   }
 
   /** Resolves when the attempt has ended, or after `staggerMs`, when the next server is to be tried in parallel. */
@@ -325,6 +347,7 @@ export class Search {
       const { options } = this;
       const tls = await this.inTime("tls", options.tls?.());
       const sasl = typeof options.sasl === "function" ? await this.inTime("sasl", options.sasl()) : options.sasl;
+      while (this.authenticating !== undefined) await this.authenticating.over;
       if (!this.host.needsServer) throw new Error(`${name} is not needed any more`);
       await new Promise<void>((resolve, reject) => {
         const socket = this.environment.dial(address, host, tls);
@@ -342,6 +365,7 @@ export class Search {
         const finish = () => {
           for (const timer of timers) timer.stop();
           this.attempts.delete(connection);
+          if (this.authenticating?.connection === connection) this.authenticating.end();
         };
         const authenticator = sasl === undefined ? undefined : authenticatorOf(sasl, host.host);
         const handshake = new Handshake(this.host, connection, authenticator, () => {
