@@ -10,6 +10,9 @@ import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
 
+/** The shell and the admin port bundle a part of this package, so it is only among their `devDependencies`. */
+const BUNDLED = "@rookery/recipes";
+
 /** In dependency order. Directories are absolute. @returns {readonly Published[]} */
 export function published() {
   /** @type {Published[]} */
@@ -20,7 +23,8 @@ export function published() {
     .filter(({ manifest }) => manifest.private !== true);
   /** @param {Published} one @returns {Published[]} */
   const withBelow = (one) => {
-    const needed = { ...one.manifest.dependencies, ...one.manifest.peerDependencies };
+    const { dependencies, peerDependencies, devDependencies = {} } = one.manifest;
+    const needed = { ...dependencies, ...peerDependencies, ...(BUNDLED in devDependencies && { [BUNDLED]: "" }) };
     return [...all.filter(({ manifest }) => manifest.name in needed).flatMap(withBelow), one];
   };
   return [...new Set(all.flatMap(withBelow))];
