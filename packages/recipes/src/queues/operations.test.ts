@@ -172,6 +172,8 @@ describe("listing jobs", () => {
     expect(await queue.get("old")).toMatchObject({ item: "old" });
     expect(await idsOf(queue)).toEqual(["old", "secret"]);
     expect(await queue.get("job-100-0-secret-0000000002")).toMatchObject({ state: "waiting", item: undefined });
+    // On a shared server, the test's clean-up could not list it.
+    await queue.client.delete("/q/job-100-0-secret-0000000002");
   });
 
   it("add gives the id on request, also after a lost reply, and its boolean otherwise", async () => {
