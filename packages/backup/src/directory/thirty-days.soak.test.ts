@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 import { stream } from "@rookery/stage/chance";
 import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
+import { withoutAwsSettings } from "../../test/aws-environment.ts";
 import { clockAt, Ensemble, newDisk, type Seen, seenIn } from "../../test/ensemble.ts";
 import { FakeS3 } from "../../test/fake-s3.ts";
 import { FAULTS, type Fault, injecting } from "../../test/s3-faults.ts";
@@ -98,6 +99,8 @@ function fullDisk(store: ObjectStore): ObjectStore {
     },
   };
 }
+
+withoutAwsSettings();
 
 describe("the manual's crontab", () => {
   const jobs = jobsOf(readFileSync(PAGE, "utf8"));
