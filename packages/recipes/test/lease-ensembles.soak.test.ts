@@ -13,8 +13,8 @@ import { HOLDERS } from "./lease-holders.ts";
 const IDS = [1, 2, 3];
 const LIMITS = { initLimit: 10, syncLimit: 5 };
 const LONG = { timeout: 600_000 };
-/** A link that is this slow, in milliseconds, outlasts a reconnect and causes no election. */
-const SLOW_MS = 600;
+/** A link that is this slow, in milliseconds, outlasts a reconnect. */
+const SLOW_MS = 1000;
 const PROGRAMS: Record<string, () => Program | Promise<Program>> = {
   Rookery: () => rookery(),
   ZooKeeper: () => zookeeper({ flags: ["-Xmx128m", "-XX:TieredStopAtLevel=1"] }),
@@ -141,6 +141,7 @@ describe.each(Object.entries(PROGRAMS))("a lost write on %s", (_, program) => {
   it("the first read after a reconnect shows the write, if that ever takes effect", LONG, async () => {
     const { servers, links } = await startLinked(await program());
     const [follower, leader] = [await withMode(servers, "follower"), await withMode(servers, "leader")];
+    const other = servers.find((server) => server !== follower && server !== leader) as Server;
     const [near, far] = [follower, leader].map((server) => servers.indexOf(server) + 1) as [number, number];
     const slowWays = {
       "a slow commit": () => IDS.map((id) => links.delay(far, id, SLOW_MS)),
@@ -149,7 +150,7 @@ describe.each(Object.entries(PROGRAMS))("a lost write on %s", (_, program) => {
     const finals: string[] = [];
     for (const [name, slowDown] of Object.entries(slowWays)) {
       await using first = await startTestGate({ server: follower.port });
-      await using second = await startTestGate({ server: leader.port });
+      await using second = await startTestGate({ server: other.port });
       second.refuseConnections(true);
       await using zk = await connect([first.connectString, second.connectString]);
       await zk.createOrSet("/value", "old");
@@ -157,7 +158,7 @@ describe.each(Object.entries(PROGRAMS))("a lost write on %s", (_, program) => {
       first.refuseConnections(true);
       slowDown();
       const writing = zk.set("/value", "new").catch(() => {});
-      await sleep(SLOW_MS / 5);
+      await sleep(SLOW_MS / 10);
       await first.dropConnections();
       await writing;
       const seen = `${(await zk.get("/value")).data}`;
