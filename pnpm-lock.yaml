@@ -485,6 +485,9 @@ importers:
       '@rookery/credentials':
         specifier: workspace:^
         version: link:../credentials
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../recipes
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -850,6 +853,9 @@ importers:
         specifier: ^1.1.1
         version: 1.1.1
     devDependencies:
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../recipes
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
