@@ -40,12 +40,12 @@ function jobsOf(page: string): readonly Job[] {
     const { values } = parseArgs({
       args: words,
       allowPositionals: true,
-      options: { config: text, keep: text, incremental: flag, compress: flag },
+      options: { config: text, keep: text, compress: flag },
     });
-    const { keep, incremental = false, compress = false } = values;
+    const [, days] = /^(\d+)d$/.exec(values.keep ?? "") ?? [];
     return {
       isDue: (date) => isDue(minute, date.getUTCMinutes()) && isDue(hour, date.getUTCHours()),
-      options: { incremental, compress, keep: keep === undefined ? undefined : Number(keep) },
+      options: { compress: values.compress === true, keepMs: Number(days) * DAY },
     };
   });
 }
@@ -105,11 +105,8 @@ withoutAwsSettings();
 describe("the manual's crontab", () => {
   const jobs = jobsOf(readFileSync(PAGE, "utf8"));
 
-  it("the manual's crontab takes a full backup every night, and incremental backups in between", () => {
-    expect(jobs.map(({ options }) => options)).toEqual([
-      { incremental: false, compress: true, keep: 14 },
-      { incremental: true, compress: true, keep: undefined },
-    ]);
+  it("the manual's crontab retains two weeks of compressed backups", () => {
+    expect(jobs.map(({ options }) => options)).toEqual([{ compress: true, keepMs: 14 * DAY }]);
   });
 
   it.each([Number(process.env.SEED ?? 1)])(
@@ -203,15 +200,15 @@ describe("the manual's crontab", () => {
         if (crashed !== undefined && nowMs >= crashed.backMs) crashed = undefined;
         for (const [at, server] of ensemble.servers.entries()) server.isConnected = crashed?.server !== at;
         if (away !== undefined && day % 10 === 8 && hour < 12) away.isConnected = false;
-        const due = jobs.filter((job) => job.isDue(date));
-        // Every other night the leader crashes just before the full backups, with writes that no other server has.
-        if (day % 2 === 1 && due.some(({ options }) => !options.incremental)) {
+        const due = jobs.filter((job) => job.isDue(date)).map(({ options }) => ({ ...options, nowMs }));
+        // Every other night the leader crashes just before a full backup, with writes that no other server has.
+        if (day % 2 === 1 && hour === 3 && date.getUTCMinutes() === 0) {
           const server = dice(2);
           const sourceAt = await ensemble.crashWithTail(server, 1 + dice(40), nowMs - 3000);
           crashed = { server, sourceAt, backMs: nowMs + (1 + dice(12)) * 10 * MINUTE };
           for (let count = 1 + dice(2); count > 0; count--) await ensemble.elect(2 - server);
           await ensemble.write("/n0", `after ${minute}`, nowMs - dice(3000));
-          await backUp(reader, sourceAt(nowMs), { keep: 14 });
+          await backUp(reader, sourceAt(nowMs));
           await backUp(reader, ensemble.sourceAt(1 - server, nowMs), { incremental: dice(2) === 0 });
           for (const until of [{}, { timeMs: nowMs }]) expect(await restored(until)).toEqual(ensemble.seenAt(nowMs));
           deposals++;
@@ -219,15 +216,20 @@ describe("the manual's crontab", () => {
         // Three times a day, the directory is a bucket that fails.
         if (minute % 480 === 180 && !FULL_DISK_DAYS.includes(day)) {
           const source = ensemble.sourceAt(crashed?.server === 0 ? 1 : 0, nowMs);
-          for (const { options } of due.slice(0, 1)) await runInBucket(source, options);
+          for (const options of due) await runInBucket(source, options);
         }
-        await Promise.all([0, 1].flatMap((server) => due.map(({ options }) => run(server, nowMs, day, options))));
+        await Promise.all([0, 1].flatMap((server) => due.map((options) => run(server, nowMs, day, options))));
         if (minute % 720 === 0) await ensemble.trim(1000);
 
         if (hour !== 4 || date.getUTCMinutes() !== 0) continue;
         const ranges = (await reader.catalog()).ranges();
         const own = ranges.filter(({ clusterId }) => clusterId === idOf(life));
         if (own.length > 0) expect(own.map(({ clusterId }) => clusterId)).toEqual([idOf(life)]);
+        // The two weeks are retained, and at most the full backup before them.
+        const oldestMs = Math.min(...own.map(({ sinceMs }) => sinceMs));
+        const firstMs = (lives.at(-1)?.sinceMs as number) + 60 * MINUTE;
+        expect(oldestMs).toBeLessThanOrEqual(Math.max(firstMs, nowMs - 14 * DAY));
+        expect(oldestMs).toBeGreaterThan(nowMs - 16 * DAY);
         for (const range of [own.at(-1), ranges[dice(ranges.length)]]) {
           if (range === undefined) continue;
           const timeMs = range.sinceMs + dice(range.untilMs - range.sinceMs + 1);
@@ -262,12 +264,6 @@ describe("the manual's crontab", () => {
       expect(await restored({})).toEqual(ensemble.seenAt(end));
       expect(ofSource.length).toBeGreaterThan(14);
       expect(ofSource.filter((name) => !objects.has(name))).toEqual([]);
-      const fulls = [...objects.keys()].filter((name) => name.includes("-full.") && !ofSource.includes(name));
-      // The backups of deposed leaders do not count.
-      const [history] = (await reader.catalog()).histories.slice(-1);
-      const deposed = history?.fulls.filter((full) => history.hasDiscardedTail(full)) ?? [];
-      expect(fulls.length - deposed.length).toBeLessThanOrEqual(14 + 2);
-      expect(Math.min(...deposed.map(({ untilMs }) => untilMs))).toBeGreaterThan(end - 14 * DAY);
       expect(deposals).toBe(15);
       expect([...faultsHit].sort()).toEqual([...new Set(FAULTS.map(({ name }) => name))].sort());
       expect([...failures.keys()].sort()).toEqual(["killed", "no space left on device"]);
