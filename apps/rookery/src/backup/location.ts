@@ -32,7 +32,7 @@ export async function storeAt(
   onProgress?: () => void,
 ): Promise<ObjectStore> {
   const store = isBucket(target)
-    ? s3Bucket({ ...bucketAt(target), signal, onProgress })
+    ? s3Bucket({ ...bucketAt(target), useAwsSettings: true, signal, onProgress })
     : localDirectory(target, { onProgress });
   return encryptedStore(store, {
     recipients: encryptTo ?? [],

@@ -169,7 +169,7 @@ function bucketWith(endpoint: string, variables: Record<string, string>, signal?
     AWS_CA_BUNDLE: file("ca", toPem(ca.certificate)),
   };
   for (const [name, value] of Object.entries({ ...KEYS, ...own, ...variables })) vi.stubEnv(name, value);
-  return s3Bucket({ bucket: "backups", endpoint, signal, retryDelayMs: 0 });
+  return s3Bucket({ bucket: "backups", useAwsSettings: true, endpoint, signal, retryDelayMs: 0 });
 }
 
 describe.each(["http", "https"])("a bucket over %s through a proxy", (scheme) => {

@@ -71,6 +71,10 @@ describe.skipIf(process.platform === "win32")("a credential_process", { timeout:
     ["of the profile", OWN],
     ["of a role's source profile", OF_SOURCE],
   ])("%s", (_, config) => {
+    it("ends the search for credentials if it fails", async () => {
+      await expect(credentialsWith(`${config}exit 3`)).rejects.toThrow("Command failed: credential_process");
+    });
+
     it("is killed at the deadline, with an error that names it", async () => {
       const { command, started } = await hanging();
       const ended = credentialsWith(config + command);

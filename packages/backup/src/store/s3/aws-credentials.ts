@@ -16,10 +16,14 @@ const ATTENDED_MS = 900_000;
 
 /** @throws {@link BackupError} `REFUSED`, or the signal's reason. */
 export async function credentialsOf(profile: Profile, region: string, signal?: AbortSignal): Promise<S3Credentials> {
-  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN } = process.env;
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN } = profile.env;
   // The SDK would prefer a named profile to these keys, unlike the AWS CLI.
   if (accessKeyId && secretAccessKey)
     return { accessKeyId, secretAccessKey, sessionToken: AWS_SESSION_TOKEN || undefined };
+  const { role_arn, aws_access_key_id, aws_secret_access_key, aws_session_token } = profile.settings;
+  // The SDK would read the files again, and find a pipe empty.
+  if (role_arn === undefined && aws_access_key_id && aws_secret_access_key)
+    return { accessKeyId: aws_access_key_id, secretAccessKey: aws_secret_access_key, sessionToken: aws_session_token };
   const timeoutMs = isatty(0) || isatty(2) ? ATTENDED_MS : UNATTENDED_MS;
   const deadline = new AbortController();
   const late = `no answer within ${timeoutMs / 1000} s. Check its credential_process, and the connection to STS`;
@@ -50,8 +54,9 @@ export async function credentialsOf(profile: Profile, region: string, signal?: A
 
 async function provide(profile: Profile, region: string, signal: AbortSignal) {
   const { endpoint: _, ...variants } = endpointOf("sts", profile);
-  // The default chain would run a failed program again, hide its error, and go on to the instance's role.
-  const provider = profile.settings.credential_process === undefined ? defaultProvider : fromIni;
+  const { credential_process, role_arn, source_profile } = profile.settings;
+  // The default chain would hide the failure of the profile's own source, and go on to the instance's role.
+  const provider = credential_process || (role_arn && source_profile) ? fromIni : defaultProvider;
   return provider({
     profile: profile.name,
     ignoreCache: true,

@@ -1,8 +1,12 @@
-import { symlinkSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { rmSync, symlinkSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { setAwsEnvironment, withoutAwsSettings } from "../../../test/aws-environment.ts";
+import { credentialsOf } from "./aws-credentials.ts";
+import { readProfile } from "./aws-settings.ts";
 import { s3Bucket } from "./s3.ts";
 
 withoutAwsSettings();
@@ -18,7 +22,7 @@ async function listing(env: Record<string, string>, files: Record<string, string
     requests.push({ url: url.replace(/\/?\?.*/, ""), key, region, token: headers.get("x-amz-security-token") });
     return new Response("<ListBucketResult></ListBucketResult>", { status });
   };
-  const listed = s3Bucket({ bucket, fetch, retryDelayMs: 0 }).list();
+  const listed = s3Bucket({ bucket, useAwsSettings: true, fetch, retryDelayMs: 0 }).list();
   await (status === 200 ? listed : expect(listed).rejects.toThrow(`${status}`));
   return requests;
 }
@@ -72,6 +76,10 @@ describe("the AWS profile", () => {
     ["", "[default]\nregion=eu-west-1\n[team #2]\nregion=other", "Line 3 of ~/.aws/config"],
     ["", "\ufeff[ default ]\nendpoint_url=http://minio", "Line 1 of ~/.aws/config"],
     ["ops", "\n[profile  ops]\nendpoint_url=http://minio", "Line 2 of ~/.aws/config"],
+    ["", "[default]\nendpoint_url=http://minio\n[profile default]\nregion=other", "Line 3 of ~/.aws/config repeats"],
+    ["", "[profile default]\nregion=other\n[default]\nendpoint_url=http://minio", "Line 1 of ~/.aws/config repeats"],
+    ["", "[default]\r\n  cli_pager =\r\n  endpoint_url=http://minio", "Line 2 of ~/.aws/config has an indented"],
+    ["", "[default]\n s3 = # own\n  a = b\n endpoint_url=http://minio", "Line 2 of ~/.aws/config has an indented"],
     ["", "[default]\nEndpoint_URL=http://minio", "Write Endpoint_URL of the AWS profile default in lower case"],
     [
       "",
@@ -83,6 +91,42 @@ describe("the AWS profile", () => {
     ["none", "", "neither ~/.aws/config nor ~/.aws/credentials has that profile"],
   ])("the profile %j in %j, which the SDK would misread, is refused", async (AWS_PROFILE, text, reason) => {
     await expect(listing({ ...KEYS, AWS_PROFILE }, { ".aws/config": text })).rejects.toThrow(reason);
+  });
+
+  it("a profile's keys may come through a pipe", async ({ skip }) => {
+    skip(process.platform === "win32", "Windows has no mkfifo");
+    const pipe = join(temporaryDirectory("rookery-pipe-"), "credentials");
+    execFileSync("mkfifo", [pipe]);
+    setAwsEnvironment({ AWS_SHARED_CREDENTIALS_FILE: pipe });
+    const [profile] = await Promise.all([readProfile(), writeFile(pipe, FILES[".aws/credentials"])]);
+    // Like the pipe of `<(COMMAND)`, it has nothing for a second reader.
+    rmSync(pipe);
+    expect(await credentialsOf(profile, "eu-west-1")).toMatchObject({ accessKeyId: "d", secretAccessKey: "e" });
+  });
+});
+
+describe("a bucket without useAwsSettings", () => {
+  it("a bucket ignores the AWS settings of its process, and uses the global fetch", async () => {
+    const env = {
+      AWS_PROFILE: "none",
+      AWS_REGION: "eu-west-1",
+      AWS_ENDPOINT_URL: "http://127.0.0.1:1",
+      AWS_USE_FIPS_ENDPOINT: "true",
+      AWS_S3_USE_ARN_REGION: "perhaps",
+      HTTPS_PROXY: "127.0.0.1:1",
+    };
+    setAwsEnvironment({ ...KEYS, ...env }, { ".aws/config": "[ default ]\nuse_dualstack_endpoint = true" });
+    const fetch = vi.spyOn(globalThis, "fetch");
+    onTestFinished(() => fetch.mockRestore());
+    fetch.mockImplementation(async () => new Response("<ListBucketResult></ListBucketResult>"));
+    await s3Bucket({ bucket: "backups", credentials: () => ({ accessKeyId: "own", secretAccessKey: "s" }) }).list();
+    const [{ url, headers }] = fetch.mock.lastCall as [Request];
+    expect(new URL(url).host).toBe("backups.s3.us-east-1.amazonaws.com");
+    expect(headers.get("authorization")).toContain("Credential=own/");
+  });
+
+  it("a bucket without credentials is refused", () => {
+    expect(() => s3Bucket({ bucket: "backups" })).toThrow("needs credentials, or useAwsSettings");
   });
 });
 

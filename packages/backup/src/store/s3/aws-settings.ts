@@ -14,6 +14,8 @@ type Section = Readonly<Record<string, string | undefined>>;
 
 export interface Profile {
   readonly name: string;
+  /** The environment variables, which win over the settings. */
+  readonly env: Section;
   readonly settings: Section;
   /** The section that the profile's `services` names. */
   readonly services: Section;
@@ -21,8 +23,23 @@ export interface Profile {
   readonly programs: readonly string[];
 }
 
-/** The SDK drops a title with stray spaces, and adds the keys below `[a]# b` or `[a #b]` to the profile above. */
-const MISREAD_TITLE = /^[ \t]*\[(\s|[^\]\n]*\s[\s\]#;]|[^\]\n]*\]\S)/m;
+export const NO_SETTINGS: Profile = { name: "default", env: {}, settings: {}, services: {}, programs: [] };
+
+/** The lines that the SDK reads otherwise than the AWS CLI, each with its remedy. */
+const MISREAD: readonly (readonly [RegExp, string])[] = [
+  // It drops a title with stray spaces, and adds the keys below `[a]# b` or `[a #b]` to the profile above.
+  [
+    /^[ \t]*\[(\s|[^\]\n]*\s[\s\]#;]|[^\]\n]*\]\S)/m,
+    "must be a title such as [profile NAME], without further spaces or text",
+  ],
+  // It nests all further indented keys below this one, however little they are indented.
+  [/^[ \t]+[\w.-]+[ \t]*=([ \t]+[#;].*|[ \t]*)$/m, "has an indented key without a value. Remove or unindent it"],
+  // It drops `[default]`, wherever that is.
+  [
+    /^(?=[ \t]*\[profile\s["']?default["']?\])((?<=^[ \t]*\[default\][\s\S]*)|(?=[\s\S]*^[ \t]*\[default\]))/m,
+    "repeats the profile [default]. Merge the two sections",
+  ],
+];
 
 /** @throws {@link BackupError} `REFUSED` if the profile is missing, or would be misread. */
 export async function readProfile(): Promise<Profile> {
@@ -41,23 +58,22 @@ export async function readProfile(): Promise<Profile> {
   if (services === undefined)
     refuse(`~/.aws/config has no section [services ${settings.services}] without spaces in its name.`);
   const sections = [...Object.values(configFile), ...Object.values(credentialsFile)];
-  return { name, settings, services, programs: sections.flatMap((section) => section.credential_process ?? []) };
+  return { name, env, settings, services, programs: sections.flatMap((section) => section.credential_process ?? []) };
 }
 
 /** A file may be missing, or in a directory that this user may not enter, as for the AWS CLI. */
 async function checkFile(path: string): Promise<void> {
   if (!(await stat(expanded(path)).catch(() => undefined))?.isFile()) return;
-  const text = await readSetting(path, "The AWS settings are in");
-  const title = MISREAD_TITLE.exec(text.replace(/^\ufeff/, ""));
-  if (title === null) return;
-  const line = text.slice(0, title.index).split("\n").length;
-  refuse(`Line ${line} of ${path} must be a title such as [profile NAME], without further spaces or text.`);
+  const text = (await readSetting(path, "The AWS settings are in")).replace(/^\ufeff/, "");
+  for (const [pattern, remedy] of MISREAD) {
+    const at = text.search(pattern);
+    if (at !== -1) refuse(`Line ${text.slice(0, at).split("\n").length} of ${path} ${remedy}.`);
+  }
 }
 
 /** Where a service is reached. Amazon's FIPS and dual-stack endpoints do not apply beside a configured one. */
 export function endpointOf(service: "s3" | "sts", profile: Profile, options: Partial<S3Options> = {}) {
-  const { env } = process;
-  const { settings, services } = profile;
+  const { env, settings, services } = profile;
   const key = `${service}.endpoint_url`;
   const fromEnvironment = env[`AWS_ENDPOINT_URL_${service.toUpperCase()}`] || env.AWS_ENDPOINT_URL;
   const isIgnored = isOn(profile, "ignore_configured_endpoint_urls");
@@ -90,16 +106,16 @@ export function s3SettingsOf(profile: Profile, options: S3Options) {
 }
 
 /** `aws-global` is the name of an endpoint, which older tools take for a region. */
-export function regionOf({ settings }: Profile): string | undefined {
-  const region = process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION || settings.region;
+export function regionOf({ env, settings }: Profile): string | undefined {
+  const region = env.AWS_REGION || env.AWS_DEFAULT_REGION || settings.region;
   return region === "aws-global" ? undefined : region;
 }
 
 /** The certificates that replace the system's CAs. Undefined if none are configured. */
-export async function caBundleOf({ settings }: Profile): Promise<string | undefined> {
-  const path = process.env.AWS_CA_BUNDLE || settings.ca_bundle;
+export async function caBundleOf({ env, settings }: Profile): Promise<string | undefined> {
+  const path = env.AWS_CA_BUNDLE || settings.ca_bundle;
   if (path === undefined) return undefined;
-  const subject = `${process.env.AWS_CA_BUNDLE ? "AWS_CA_BUNDLE" : "ca_bundle"} names`;
+  const subject = `${env.AWS_CA_BUNDLE ? "AWS_CA_BUNDLE" : "ca_bundle"} names`;
   const text = await readSetting(path, subject);
   if (!/-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text))
     refuse(`${subject} ${path}, which has no certificate in PEM format.`);
@@ -111,11 +127,11 @@ function isOn(profile: Profile, key: string): boolean {
 }
 
 /** Compose files and charts often set an environment variable to the empty string, which counts as unset. */
-function settingOf({ settings }: Profile, key: string, valid: RegExp): string | undefined {
+function settingOf({ env, settings }: Profile, key: string, valid: RegExp): string | undefined {
   const variable = `AWS_${key.toUpperCase()}`;
-  const value = (process.env[variable] || settings[key])?.toLowerCase();
+  const value = (env[variable] || settings[key])?.toLowerCase();
   if (value !== undefined && !valid.test(value))
-    refuse(`The AWS setting ${process.env[variable] ? variable : key} cannot be "${value}". Correct or remove it.`);
+    refuse(`The AWS setting ${env[variable] ? variable : key} cannot be "${value}". Correct or remove it.`);
   return value;
 }
 

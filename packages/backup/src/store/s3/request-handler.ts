@@ -20,7 +20,7 @@ export function requestHandlerOf(profile: Profile, ownSignal?: AbortSignal) {
   return {
     async handle(request: HttpRequest, { abortSignal: signal = ownSignal }: { abortSignal?: AbortSignal } = {}) {
       const url = originOf(request);
-      const proxy = proxyFor(url, process.env);
+      const proxy = proxyFor(url, profile.env);
       const dispatcher = dispatchers.get(url.origin) ?? (await dispatcherFor(url, proxy, profile));
       dispatchers.set(url.origin, dispatcher);
       signal?.throwIfAborted();

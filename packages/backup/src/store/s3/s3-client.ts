@@ -22,7 +22,7 @@ import type { HttpRequest } from "@smithy/core/protocols";
 import { ConfiguredRetryStrategy } from "@smithy/core/retry";
 import { FetchHttpHandler } from "@smithy/fetch-http-handler";
 import { credentialsOf } from "./aws-credentials.ts";
-import { type Profile, readProfile, regionOf, s3SettingsOf } from "./aws-settings.ts";
+import { NO_SETTINGS, type Profile, readProfile, regionOf, s3SettingsOf } from "./aws-settings.ts";
 import { originOf, requestHandlerOf } from "./request-handler.ts";
 import {
   adviceFor,
@@ -87,7 +87,7 @@ export class BucketClient {
     // The SDK announces on standard error which versions of Node its later releases will drop. cron would mail that
     // after each backup.
     process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
-    return new BucketClient(name, options, await readProfile());
+    return new BucketClient(name, options, options.useAwsSettings === true ? await readProfile() : NO_SETTINGS);
   }
 
   private constructor(name: string, options: S3Options, profile: Profile) {
@@ -154,7 +154,8 @@ export class BucketClient {
 
   #newSdk(): S3Client {
     const {
-      fetch,
+      useAwsSettings,
+      fetch = useAwsSettings === true ? undefined : globalThis.fetch,
       retryDelayMs,
       signal,
       credentials = () => credentialsOf(this.#profile, this.#region, signal),
@@ -167,6 +168,10 @@ export class BucketClient {
       region: this.#region,
       // `auto` would ask the instance metadata service.
       defaultsMode: "standard",
+      // The SDK would read these from the environment and the profile.
+      authSchemePreference: [],
+      useArnRegion: false,
+      disableS3ExpressSessionAuth: false,
       retryStrategy: new ConfiguredRetryStrategy(settings.maxAttempts, (retry) => backoffMs(retry - 1, retryDelayMs)),
       requestHandler: customFetch
         ? new FetchHttpHandler({ customFetch: customFetch as typeof globalThis.fetch })

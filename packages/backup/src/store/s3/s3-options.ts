@@ -8,9 +8,13 @@ export interface S3Credentials {
   readonly expiresMs?: number | undefined;
 }
 
-/** The standard AWS settings, from the environment and `~/.aws/`, apply where an option is left out. */
 export interface S3Options {
   readonly bucket: string;
+  /**
+   * Take each option that is left out from the standard AWS settings, in the environment and `~/.aws/`. They include
+   * the credentials, the proxy and the CA bundle. Default false.
+   */
+  readonly useAwsSettings?: boolean | undefined;
   /** What the keys of all objects begin with, such as `backups/`. It is normalized like a path. Default "". */
   readonly prefix?: string | undefined;
   /** Without a region, the first request is for `us-east-1`, and the server's answer names the bucket's region. */
@@ -28,17 +32,20 @@ export interface S3Options {
   readonly useAccelerate?: boolean | undefined;
   /** How often a request is sent at most. Default 6. */
   readonly attemptsMax?: number | undefined;
-  /** The part size of a multipart upload: at least 5 MiB. An object has at most 10,000 parts. Default 16 MiB. */
+  /** The part size of a multipart upload: at least 5 MiB. An object has at most 10,000 parts. Default 32 MiB. */
   readonly partBytes?: number;
   /** The page size of listings. The default is the server's, usually 1,000. */
   readonly listedAtOnce?: number;
-  /** Called before the first request, and again when the credentials expire. Default: Amazon's providers. */
+  /** Called before the first request, and again when the credentials expire. Required without `useAwsSettings`. */
   readonly credentials?: () => S3Credentials | Promise<S3Credentials>;
   /** Aborts every request, including those that list, read and remove. */
   readonly signal?: AbortSignal | undefined;
   /** Called for each response, and for each part of an object that was read or verified. */
   readonly onProgress?: (() => void) | undefined;
-  /** Sends a signed request. It replaces the built-in HTTP client, with its proxy, CA bundle and timeouts. */
+  /**
+   * Sends a signed request. The default is the global `fetch`, or with `useAwsSettings` a client that knows the proxy
+   * and the CA bundle.
+   */
   readonly fetch?: (request: Request, init: Pick<RequestInit, "redirect" | "signal">) => Promise<Response>;
   /** The wait before the first retry. It doubles with each of the five retries. Default 200. */
   readonly retryDelayMs?: number;

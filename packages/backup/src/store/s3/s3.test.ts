@@ -23,7 +23,7 @@ afterEach(() => {
 });
 
 /** A bucket on a server that answers as `answer` says. `asked` has the requests in order. */
-async function bucket(
+async function bucketOn(
   answer: Answer,
   more: Partial<S3Options> = {},
 ): Promise<{ readonly store: ObjectStore; readonly asked: string[] }> {
@@ -48,7 +48,10 @@ function error(code: string, message: string): string {
   return `<?xml version="1.0"?><Error><Code>${code}</Code><Message>${message}</Message><StringToSign>the-secret</StringToSign></Error>`;
 }
 
-describe("an S3 bucket", () => {
+// Each has an HTTP client of its own.
+describe.each([false, true])("an S3 bucket with useAwsSettings: %s", (useAwsSettings) => {
+  const bucket = (answer: Answer, more?: Partial<S3Options>) => bucketOn(answer, { useAwsSettings, ...more });
+
   it("an S3 refusal is reported with its reason and the bucket's location, and without credentials", async () => {
     const { store } = await bucket((_asked, answer) => {
       answer.writeHead(403, { "x-amz-bucket-region": "eu-central-1" });

@@ -15,7 +15,7 @@ import { backoffMs, type S3Options } from "./s3-options.ts";
  * A part is held in memory, and a backup must fit into 128 MiB. Some servers want all parts but the last to have the
  * same size.
  */
-const PART_BYTES = 16 << 20;
+const PART_BYTES = 32 << 20;
 const PARTS_MAX = 10_000;
 /** A multipart upload without a new part for this long was abandoned. */
 const UPLOAD_ABANDONED_MS = 3_600_000;
@@ -28,6 +28,8 @@ const TRIES = 6;
 
 /** @throws {@link BackupError} `REFUSED` for a prefix that leads out of the bucket. */
 export function s3Bucket(options: S3Options): ObjectStore {
+  if (options.credentials === undefined && options.useAwsSettings !== true)
+    throw new TypeError("a bucket needs credentials, or useAwsSettings: true");
   return new S3Bucket(options);
 }
 
