@@ -1,4 +1,4 @@
-/** Recursive commands on a subtree whose znodes vanish while they run. */
+/** Recursive commands on a subtree whose znodes vanish or appear while they run. */
 import { type Client, connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
 import { expect, it } from "vitest";
@@ -48,4 +48,21 @@ it.each([
   await test.outputOf(line);
   expect([hasVanished(), test.err, test.shell.exitCode]).toEqual([true, "", 0]);
   if (line.startsWith("setAcl")) expect((await zk.getAcl("/app/stays")).acl).toMatchObject([{ perms: 29 }]);
+});
+
+it.each([
+  [2, "", false],
+  [Number.POSITIVE_INFINITY, "Failed to delete some node(s) in the subtree!\n", true],
+])("deleteall starts over if a znode appears meanwhile, but not for ever: %d times", async (times, said, isLeft) => {
+  await using server = await startTestServer();
+  await using test = openShell(server.connectString);
+  await test.outputOf("create /app");
+  const zk = test.shell.client as Client;
+  const transaction = zk.transaction.bind(zk);
+  let added = 0;
+  zk.transaction = () => {
+    if (added < times) void zk.create(`/app/new-${added++}`);
+    return transaction();
+  };
+  expect([await test.outputOf("deleteall /app"), (await zk.exists("/app")) !== undefined]).toEqual([said, isLeft]);
 });

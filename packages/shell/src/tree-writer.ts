@@ -31,6 +31,8 @@ const FILLERS_PER_TRANSACTION = 500;
 const FILLER_NAME = "rookery-copy";
 /** The most by which a sequence counter is advanced. More would take a server many minutes. */
 const SEQUENCE_GAP_MAX = 10_000_000;
+/** The schemes whose identities the ACL scheme `auth` stands for. */
+const AUTHENTICATED_SCHEMES = ["digest", "sasl", "x509"];
 
 export interface Counts {
   created: number;
@@ -77,8 +79,6 @@ interface Open {
   reached: number;
   /** The quota that the znode gets at the end, or null if it loses its own. Undefined if it has the right one. */
   readonly quota?: Quota | null | undefined;
-  /** Set if the copy creates the znode. That step may have to be repeated, so its absence proves nothing. */
-  readonly isNew?: true;
   /** Whether the znode is only at the target. It is deleted after all znodes below it. */
   readonly isExtra: boolean;
   /** Whether something below the znode stays, so that the znode must stay, too. */
@@ -99,6 +99,8 @@ export class TreeWriter {
   private readonly options: WriterOptions;
   private readonly open: Open[] = [];
   private steps: Step[] = [];
+  /** These wait for all other steps of their batch, which may still need a temporary ACL, or set one. */
+  private finalAcls: Step[] = [];
   private bytes = 0;
   private own: Promise<Acl | undefined> | undefined;
 
@@ -116,7 +118,7 @@ export class TreeWriter {
     else if (target.isEphemeral) this.fail(path, "the target has an ephemeral there, which belongs to a session");
     else if (!this.options.overwrites && isCreatedAnew(source, target)) this.fail(path, CREATED_ANEW);
     else await this.change(source, target, hasBelow);
-    if (this.steps.length >= STEPS_MAX || this.bytes >= STEP_BYTES_MAX) await this.flush();
+    if (this.steps.length + this.finalAcls.length >= STEPS_MAX || this.bytes >= STEP_BYTES_MAX) await this.flush();
   }
 
   async end(): Promise<void> {
@@ -148,7 +150,7 @@ export class TreeWriter {
     const at = this.absolute(path);
     const sequence = this.sequenceAbove(source, 0);
     const getsChildren = hasBelow || sequence !== undefined;
-    const first = getsChildren ? await this.temporaryAcl(acl) : acl;
+    const first = getsChildren && !allowsChildren(acl) ? await this.temporaryAcl(acl) : acl;
     const how: CreateOptions = {
       acl: first,
       signal,
@@ -161,7 +163,7 @@ export class TreeWriter {
       } catch (error) {
         if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
         // The znode was created by an attempt whose reply was lost, or by somebody else.
-        if (overwrites) await zk.set(at, data, { signal });
+        if (overwrites) await this.replaceData(at, data, await this.shieldOf(acl));
         else if (!(await zk.get(at, { signal })).data.equals(data ?? Buffer.alloc(0))) throw new Failure(CREATED_ANEW);
         await zk.setAcl(at, first, { signal });
       }
@@ -171,7 +173,7 @@ export class TreeWriter {
     if (above?.path === parentPath(path)) above.reached++;
     if (!getsChildren && quota === undefined) return;
     const last = first === acl ? undefined : acl;
-    this.open.push({ path, acl: last, sequence, reached: 0, quota, isNew: true, isExtra: false, isKept: false });
+    this.open.push({ path, acl: last, sequence, reached: 0, quota, isExtra: false, isKept: false });
   }
 
   /** The source's sequence counter, if the target's must be advanced to it. */
@@ -188,9 +190,11 @@ export class TreeWriter {
     const at = this.absolute(path);
     const isData = (target.problem !== undefined && target.isMasked !== true) || !sameData(data, target.data);
     const isAcl = target.problem !== undefined || !sameAcl(acl, target.acl);
-    if (isData) this.pushChange(path, data, () => zk.set(at, data, { signal }));
+    const isRoot = this.isClusterRoot(path);
+    const shield = isData && isAcl && !isRoot ? await this.shieldOf(acl) : undefined;
+    if (isData) this.pushChange(path, data, () => this.replaceData(at, data, shield));
     // An ACL that forbids creating children is set after all znodes below exist.
-    const isLater = isAcl && (this.isClusterRoot(path) || (getsChildren && !allowsChildren(acl)));
+    const isLater = isAcl && (isRoot || shield !== undefined || (getsChildren && !allowsChildren(acl)));
     if (isAcl && !isLater) this.pushChange(path, null, () => zk.setAcl(at, acl, { signal }));
     const isSurplus = quota === undefined && !this.options.deletes;
     const isQuota = !isSurplus && !sameQuota(quota, target.quota);
@@ -207,10 +211,22 @@ export class TreeWriter {
       });
   }
 
+  /** The ACL that a znode needs before it gets data that `acl` protects. Undefined if anyone may read that data. */
+  private async shieldOf(acl: readonly Acl[]): Promise<readonly Acl[] | undefined> {
+    return allowsAnyone(acl, Permission.READ) ? undefined : this.temporaryAcl(acl);
+  }
+
+  /** Writes nothing unless the shield is in place, since the znode's present ACL may let others read. */
+  private async replaceData(at: string, data: Buffer | null, shield: readonly Acl[] | undefined): Promise<void> {
+    const { zk, signal } = this.options;
+    if (shield !== undefined) await zk.setAcl(at, shield, { signal });
+    await zk.set(at, data, { signal });
+  }
+
   /** Finishes the last open znode, since its subtree is complete. */
   private async close(): Promise<void> {
     const { zk, signal } = this.options;
-    const { path, acl, sequence, reached, quota, isNew, isExtra, isKept } = this.open.pop() as Open;
+    const { path, acl, sequence, reached, quota, isExtra, isKept } = this.open.pop() as Open;
     const at = this.absolute(path);
     const above = this.open.at(-1);
     if (isExtra) {
@@ -234,8 +250,7 @@ export class TreeWriter {
     }
     if (acl === undefined) return;
     if (this.isClusterRoot(path)) await this.closeRoot(acl);
-    else if (isNew === true) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
-    else this.pushChange(path, null, () => zk.setAcl(at, acl, { signal }));
+    else this.finalAcls.push({ path, act: () => unlessGone(false, () => zk.setAcl(at, acl, { signal })) });
   }
 
   private isClusterRoot(path: string): boolean {
@@ -293,20 +308,24 @@ export class TreeWriter {
   }
 
   /**
-   * The temporary ACL of a znode while its children are created. It lets this machine create and delete them, whatever
-   * the final ACL says.
+   * The ACL of a znode while its data and its children are written. It lets this client do so, whatever the final ACL
+   * says.
    */
   private async temporaryAcl(acl: readonly Acl[]): Promise<readonly Acl[]> {
-    if (allowsChildren(acl)) return acl;
-    this.own ??= this.ownAddress();
+    this.own ??= this.ownEntry();
     const own = await this.own;
     return own === undefined ? acl : [...acl, own];
   }
 
-  private async ownAddress(): Promise<Acl | undefined> {
+  /** An interrupted copy leaves this entry behind. An address is the last resort, since other clients may share it. */
+  private async ownEntry(): Promise<Acl | undefined> {
+    const { zk, signal } = this.options;
     try {
-      const id = (await this.options.zk.whoAmI()).find(({ scheme }) => scheme === "ip")?.id ?? "";
-      const perms = Permission.CREATE | Permission.DELETE | Permission.ADMIN;
+      const identities = await again(signal, () => zk.whoAmI());
+      const perms = Permission.WRITE | Permission.CREATE | Permission.DELETE | Permission.ADMIN;
+      if (identities.some(({ scheme }) => AUTHENTICATED_SCHEMES.includes(scheme)))
+        return { scheme: "auth", id: "", perms };
+      const id = identities.find(({ scheme }) => scheme === "ip")?.id ?? "";
       // ZooKeeper knows only IPv4 addresses in ACLs.
       return /^\d+\.\d+\.\d+\.\d+$/.test(id) ? { scheme: "ip", id, perms } : undefined;
     } catch (error) {
@@ -327,12 +346,18 @@ export class TreeWriter {
     this.counts.bytes += data?.length ?? 0;
   }
 
-  /** Pipelines all steps in order. Steps that failed with a transient error are retried one after the other. */
   private async flush(): Promise<void> {
-    const { signal } = this.options;
-    const { steps } = this;
+    const { steps, finalAcls } = this;
     this.steps = [];
+    this.finalAcls = [];
     this.bytes = 0;
+    await this.perform(steps);
+    await this.perform(finalAcls);
+  }
+
+  /** Pipelines the steps in order. Steps that failed with a transient error are retried one after the other. */
+  private async perform(steps: readonly Step[]): Promise<void> {
+    const { signal } = this.options;
     const results = await Promise.allSettled(steps.map(({ act }) => act()));
     signal.throwIfAborted();
     for (const [at, result] of results.entries()) {

@@ -119,26 +119,41 @@ export const deleteall: Command = {
     const batch = options.has("b") ? options.get("b") : "1000";
     if (!/^[+-]?\d+$/.test(batch ?? "")) throw new Failure("-b argument must be an int value");
     checkPath(path);
-    const deleted = await deleteTree(zk, path, Math.max(1, Number(batch)), signal, progress);
-    if (!deleted.isComplete) failed("Failed to delete some node(s) in the subtree!");
-    return { path, deleted: deleted.count };
+    if (path === "/") throw new Failure("The root cannot be deleted: specify its children", { path: "/" });
+    let deleted = 0;
+    const onDeleted = (count: number) => {
+      deleted += count;
+      progress(`deleted ${deleted}`);
+    };
+    const pass = () => deleteListed(zk, path, Math.max(1, Number(batch)), signal, onDeleted);
+    let obstacle = await pass();
+    for (let passes = 1; obstacle === "NOT_EMPTY" && passes < DELETE_PASSES_MAX; passes++)
+      obstacle = await unlessGone(false, pass);
+    if (obstacle !== undefined) failed("Failed to delete some node(s) in the subtree!");
+    return { path, deleted };
   },
 };
 
-/** Deletes from the deepest level up, one batch per transaction, so that no znode goes before its children. */
-async function deleteTree(
+/** How often `deleteall` lists a subtree. Other clients may never stop adding znodes. */
+const DELETE_PASSES_MAX = 10;
+
+type Obstacle = "NO_AUTH" | "NOT_EMPTY";
+
+/**
+ * Deletes from the deepest level up, one batch per transaction, so that no znode goes before its children.
+ * @returns Why znodes are left, if any are.
+ */
+async function deleteListed(
   zk: Client,
   root: string,
   batchMax: number,
   signal: AbortSignal,
-  progress: (text: string) => void,
-): Promise<{ readonly count: number; readonly isComplete: boolean }> {
-  if (root === "/") throw new Failure("The root cannot be deleted: specify its children", { path: "/" });
-  let count = 0;
+  onDeleted: (count: number) => void,
+): Promise<Obstacle | undefined> {
   /** The ancestors of the current znode. Each goes into a batch after all its descendants. */
   const above: string[] = [];
   let batch: string[] = [];
-  let isComplete = true;
+  let obstacle: Obstacle | undefined;
   const send = async () => {
     const paths = batch;
     batch = [];
@@ -147,7 +162,7 @@ async function deleteTree(
     for (const path of paths) transaction.delete(path);
     try {
       await transaction.commit({ signal });
-      count += paths.length;
+      onDeleted(paths.length);
     } catch (error) {
       if (!isCoordinationError(error)) throw error;
       if (isCoordinationError(error, "ABORTED", "CLOSED")) throw error;
@@ -156,13 +171,13 @@ async function deleteTree(
       for (const path of paths)
         try {
           await again(signal, () => zk.delete(path, { signal }));
-          count++;
+          onDeleted(1);
         } catch (single) {
-          if (isCoordinationError(single, "NOT_EMPTY", "NO_AUTH")) isComplete = false;
+          if (isCoordinationError(single, "NO_AUTH")) obstacle = "NO_AUTH";
+          else if (isCoordinationError(single, "NOT_EMPTY")) obstacle ??= "NOT_EMPTY";
           else if (!isCoordinationError(single, "NO_NODE")) throw single;
         }
     }
-    progress(`deleted ${count}`);
   };
   const add = async (path: string) => {
     batch.push(path);
@@ -176,7 +191,7 @@ async function deleteTree(
   }
   while (above.length > 0) await add(above.pop() as string);
   await send();
-  return { count, isComplete };
+  return obstacle;
 }
 
 export const set: Command = {
