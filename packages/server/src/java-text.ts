@@ -34,3 +34,8 @@ export function javaDate(wallMs: number): string {
 function withPoint(digits: string): string {
   return digits.includes(".") ? digits : `${digits}.0`;
 }
+
+/** A session's id for the log, as clients print it. The id is negative for a server whose own id is above 127. */
+export function sessionText(id: bigint): string {
+  return BigInt.asUintN(64, id).toString(16);
+}

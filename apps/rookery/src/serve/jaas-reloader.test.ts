@@ -1,5 +1,5 @@
-import { rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { configure } from "@rookery/config";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
@@ -27,7 +27,7 @@ function reloading(first: string, ...lines: readonly string[]) {
     expect(JSON.stringify(logged)).not.toContain("secret");
     return logged.splice(0).map(({ code }) => code);
   };
-  return { ...reloader.secrets, reload };
+  return { ...reloader.secrets, path, reload, poll: () => reloader.poll() };
 }
 
 const entries = (passwords: ReadonlyMap<string, string> | undefined) => Object.fromEntries(passwords ?? []);
@@ -42,6 +42,30 @@ it("a changed JAAS file adds, changes and removes passwords, and an unchanged on
   expect(entries(sasl?.oldPasswords)).toEqual({});
   expect(await reload(section("Server", ""))).toEqual(["JAAS_RELOADED"]);
   expect(entries(sasl?.users)).toEqual({});
+});
+
+it.skipIf(process.platform === "win32")("a secret is reloaded when Kubernetes swaps the link above it", async () => {
+  const { sasl, path, poll } = reloading(section("Server", 'user_app="secret0"'));
+  const at = (name: string) => join(dirname(path), name);
+  rmSync(path);
+  symlinkSync("..data/jaas.conf", path);
+  for (const password of ["secret1", "secret2"]) {
+    mkdirSync(at(password));
+    writeFileSync(at(`${password}/jaas.conf`), section("Server", `user_app="${password}"`));
+    symlinkSync(password, at("..data_tmp"));
+    renameSync(at("..data_tmp"), at("..data"));
+    await poll();
+    expect(entries(sasl?.users)).toEqual({ app: password });
+  }
+});
+
+it("no beginning of a JAAS file takes a user away or shortens a password", async () => {
+  const text = section("Server", 'user_app="secret1" user_ben="secret2"');
+  const { sasl, reload } = reloading(text);
+  for (let length = 0; length < text.length; length++) {
+    await reload(text.slice(0, length));
+    expect(entries(sasl?.users)).toEqual({ app: "secret1", ben: "secret2" });
+  }
 });
 
 it.each([

@@ -8,8 +8,10 @@
  * **Invariant**: when the first request of a resumed session is read, each write of its earlier connections has been
  * applied here or will never take effect.
  */
+
 import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import type { PeerMessage } from "@rookery/protocol/peer";
+import { hex64 } from "../java-text.ts";
 import { DEFAULT_OPTIONS } from "../options.ts";
 import { type Client, type ClientState, proposalOf, type ServerSession, type Sessions } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
@@ -92,6 +94,7 @@ export class Handshakes {
     this.base.stats.metrics.connection_request_count++;
     const { epoch, counter } = this.base.tree.applied;
     if (asked.high !== (epoch | 0) ? asked.high > (epoch | 0) : asked.low > counter) {
+      this.reportAhead(client, asked);
       this.connections.drop(client, "client has seen a later zxid");
       return;
     }
@@ -100,6 +103,15 @@ export class Handshakes {
     if (asked.id === 0n) this.newSession(client, timeoutMs);
     else if (asked.password?.length !== PASSWORD_BYTES) this.expired(client);
     else this.resumeSession(client, { id: asked.id, password: Uint8Array.from(asked.password), timeoutMs });
+  }
+
+  /** Once is normal, when a client moves to a follower that lags. It lasts if the data was replaced with older data. */
+  private reportAhead({ transport: { address } }: Client, seen: { readonly high: number; readonly low: number }): void {
+    const { epoch, counter } = this.base.tree.applied;
+    this.base.logger.info(
+      { code: "CLIENT_AHEAD", address, seen: `0x${hex64(seen.high, seen.low)}`, zxid: `0x${hex64(epoch, counter)}` },
+      "connection closed: the client has seen a later zxid than this server",
+    );
   }
 
   private isAdmitted(id: bigint): boolean {

@@ -51,7 +51,7 @@ export function checksOf(member: Member, asker: Asker = "clients"): readonly Che
  * Why an operator does not want clients here. A server that is no member holds up no rolling restart, and a StatefulSet
  * that shrinks removes it only while it is ready.
  */
-function whyOutOfService({ base, role, membership }: Member, asker: Asker): string | undefined {
+export function whyOutOfService({ base, role, membership }: Member, asker: Asker = "clients"): string | undefined {
   if (role.isDrained) return 'this server is drained; "rookery drain --undo" ends that';
   const isMember = membership.ensemble?.members.some(({ sid }) => sid === base.sid) ?? true;
   if (isMember || asker === "members") return undefined;

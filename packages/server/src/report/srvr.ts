@@ -4,6 +4,7 @@ import { textOf } from "../ensemble/remedy.ts";
 import { hex64, javaAverage } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import { clientLines } from "./connections.ts";
+import { whyOutOfService } from "./health.ts";
 import type { Report } from "./report.ts";
 import { VERSION } from "./version.ts";
 
@@ -38,9 +39,11 @@ function serverLines(report: Report): string {
   ].join("\n");
 }
 
-function warningLines({ member: { identity } }: Report): string[] {
+function warningLines({ member }: Report): string[] {
+  const { identity } = member;
   const missing = identity?.whyMissing;
-  return [identity?.warning, missing && textOf(missing)].flatMap((text) => (text ? [`Warning: ${text}`] : []));
+  const warnings = [whyOutOfService(member), identity?.warning, missing && textOf(missing)];
+  return warnings.flatMap((text) => (text ? [`Warning: ${text}`] : []));
 }
 
 /** `rookery status` prints these. Scripts search its output for the names of the modes, so the texts avoid them. */

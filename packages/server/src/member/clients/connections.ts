@@ -3,7 +3,9 @@
  * connection. Its output closes it only if it has read nothing for its session timeout while others need the memory, or
  * if its events, which cannot wait, exceed their limit.
  */
+
 import { Fifo } from "@rookery/protocol/internal";
+import { sessionText } from "../../java-text.ts";
 import type { Transport } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../context.ts";
 import { BUDGET } from "../scheduling/time-slicing.ts";
@@ -148,7 +150,7 @@ export class Connections {
   private recordDrop(client: Client, reason: string): void {
     this.base.stats.metrics.connection_drop_count++;
     this.base.logger.debug(
-      { address: client.transport.address, session: client.session?.id.toString(16), reason },
+      { address: client.transport.address, session: client.session && sessionText(client.session.id), reason },
       "connection closed",
     );
     this.closed(client);

@@ -9,10 +9,12 @@
  *   able to release them. So its session ends after a session timeout of that, as if it had not reached a server at
  *   all.
  */
+
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import { KeeperOpCode } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
 import { shownUser } from "@rookery/tree/internal";
+import { sessionText } from "../../java-text.ts";
 import type { MemberContext } from "../context.ts";
 import type { Client, ServerSession } from "./client.ts";
 
@@ -119,7 +121,7 @@ function reportLimit(base: MemberContext, setting: string, fields: object): void
 /** The fields of a log line by which an operator finds a client. */
 export function logFieldsOf({ transport, session, identities }: Client): object {
   const { address, port } = transport;
-  return { address, port, session: session?.id.toString(16), ...usersOf(identities) };
+  return { address, port, session: session && sessionText(session.id), ...usersOf(identities) };
 }
 
 function usersOf(identities: readonly Identity[]): object {

@@ -1,9 +1,12 @@
 /** What an operator sees of a drain and of a removal. The simulator's story `drains` has the faults. */
+
 import { digestId } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import { type Asker, checksOf } from "../../report/health.ts";
 import { OwnSession } from "../../report/own-session.ts";
+import { Report } from "../../report/report.ts";
+import { srvr } from "../../report/srvr.ts";
 
 /** An ensemble whose members see each other's reports. */
 async function reporting(settings?: ClusterOptions): Promise<Cluster> {
@@ -97,6 +100,7 @@ it("a server that reconfig has removed is not ready for clients until it is adde
   await cluster.ask(client, requests.auth(-4, "digest", "super:secret"), requests.reconfig(1, { leaving: `${sid}` }));
   await cluster.untilAllServe();
   expect(whyNotReady(cluster, sid)).toMatch(/not a member.*removed/);
+  expect(srvr(new Report(cluster.member(sid), cluster.runtime))).toMatch(/^Warning: .*not a member/m);
   expect(whyNotReady(cluster, sid, "members")).toBeUndefined();
   expect(whyNotReady(cluster, cluster.leader)).toBeUndefined();
   await cluster.ask(client, requests.reconfig(2, { joining: `server.${sid}=10.0.0.${sid}:2888:3888;2181` }));

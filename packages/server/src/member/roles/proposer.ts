@@ -2,10 +2,12 @@
  * Decides one request at the leader, and proposes the resulting transaction. `leader-role.ts` chooses which request is
  * next.
  */
+
 import { ErrorCode, JuteReader, OpCode, type ReconfigRequest } from "@rookery/protocol/client";
 import { isKeeperWrite } from "@rookery/protocol/internal";
 import type { ForwardedRequest } from "@rookery/protocol/peer";
 import { encodeTransaction, type Identity, Preparer, type Requester, type Transaction } from "@rookery/tree";
+import { sessionText } from "../../java-text.ts";
 import { isWellFormed, LIMITS_PATH } from "../../limits-document.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
 import type { InFlight } from "../clients/in-flight-writes.ts";
@@ -204,7 +206,7 @@ export class Proposer {
     const { engine, logger } = this.base;
     if (replication.mayPropose(bytes) === "never") {
       logger.warn(
-        { code: "LOG_ENTRY_TOO_LARGE", session: session?.id.toString(16), bytes },
+        { code: "LOG_ENTRY_TOO_LARGE", session: session && sessionText(session.id), bytes },
         "request rejected: too large for a log entry",
       );
       return ErrorCode.BADARGUMENTS;

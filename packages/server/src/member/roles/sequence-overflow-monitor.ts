@@ -2,8 +2,10 @@
  * Watches the counters from which sequential znodes get their numbers. A counter has 31 bits, and only a new parent
  * starts again at 0.
  */
+
 import type { Requester } from "@rookery/tree";
 import { SEQUENCE_END, sessionIdOf } from "@rookery/tree/internal";
+import { sessionText } from "../../java-text.ts";
 import type { MemberContext } from "../context.ts";
 
 /** Half of the numbers. At 1,000 creates per second, the rest lasts twelve days. */
@@ -43,7 +45,7 @@ export class Sequences {
     }
     this.base.refusals.record(
       "sequenceNumbers",
-      { code: "SEQUENCE_EXHAUSTED", path: parent, session: sessionIdOf(who).toString(16) },
+      { code: "SEQUENCE_EXHAUSTED", path: parent, session: sessionText(sessionIdOf(who)) },
       "sequential create rejected: the parent has no sequence numbers left; delete and recreate it",
     );
   };

@@ -6,6 +6,7 @@
  * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that are late
  * while heartbeats pass add two election timeouts and a tick, until the server's lease is no longer renewed.
  */
+
 import { Membership } from "@rookery/consensus/internal";
 import { OpCode } from "@rookery/protocol/client";
 import type { Timer } from "../../runtime-interfaces.ts";
@@ -15,6 +16,7 @@ import type { Touch } from "../replication/leases.ts";
 import { onAnyClock } from "../replication/peer-lease.ts";
 import type { Replication } from "../replication/replication.ts";
 import type { SessionClock } from "../sessions/expiry-queue.ts";
+import { reportExpiry } from "../sessions/expiry-report.ts";
 import { earliestExpiryMs, TRUSTED_SHARE } from "../sessions/expiry-rule.ts";
 import type { Owners } from "../sessions/owners.ts";
 import type { Proposer } from "./proposer.ts";
@@ -123,7 +125,7 @@ export class SessionExpiry {
 
   /** Checks again, since the session may have been touched while this waited in the scheduler. */
   private expireIfSilent(session: ServerSession, earlierLeasesEndMs: number): void {
-    const { turn, stats, logger, engine } = this.base;
+    const { turn, engine } = this.base;
     if (session.state !== "open") return;
     const leasesEndMs = this.inherited.has(session) ? earlierLeasesEndMs : Number.NEGATIVE_INFINITY;
     const earliestMs = earliestExpiryMs(session, this.leader.owners.of(session).holders, leasesEndMs);
@@ -133,11 +135,7 @@ export class SessionExpiry {
       this.sessions.postpone(session);
       return;
     }
-    stats.metrics.stale_sessions_expired++;
-    logger.info(
-      { code: "SESSION_EXPIRED", session: session.id.toString(16), timeoutMs: session.timeoutMs },
-      "session expired",
-    );
+    reportExpiry(this.base, session);
     this.leader.ownership.cancelRequests(session);
     this.leader.proposer.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
   }

@@ -5,10 +5,12 @@
  * **Invariant**: a session is in the clock of whoever expires it: a local session in its member's, and a created global
  * session in the leader's.
  */
+
 import { firstSessionId } from "@rookery/protocol/internal";
 import type { MemberContext } from "../context.ts";
 import type { Reporter } from "../replication/peer-lease.ts";
 import { SessionClock } from "./expiry-queue.ts";
+import { reportExpiry } from "./expiry-report.ts";
 import { Owners } from "./owners.ts";
 import type { Passwords } from "./passwords.ts";
 import { MutableSession, type Scope, type Session } from "./session.ts";
@@ -203,7 +205,7 @@ export class SessionTable<Connection> {
   /** Must be called every `checkMs`. */
   expireLocal(): void {
     for (const session of this.localClock.expire(this.base.turn.nowMs, LOCAL_EXPIRED_AT_ONCE)) {
-      this.base.stats.metrics.stale_sessions_expired++;
+      reportExpiry(this.base, session);
       this.end(session, "session expired");
     }
   }
