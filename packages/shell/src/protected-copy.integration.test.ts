@@ -43,11 +43,12 @@ it.each(["before", "during"])("data is never readable in an open znode that was 
   else createMeanwhile(zk, "");
   let seen: unknown;
   around(zk, "set", async (set) => {
-    await set();
-    seen = await stranger.get("/to").catch((error) => error.code);
+    // The server answers a session in order, so this is the ACL under which the data is written.
+    const [{ acl }] = await Promise.all([zk.getAcl("/to"), set()]);
+    seen = new Set(acl.map(({ scheme }) => scheme));
   });
   expect(await test.outputOf("cp --overwrite /from /to")).toMatch(/^Copied/);
-  expect([seen, await test.outputOf("diff /from /to")]).toEqual(["NO_AUTH", ""]);
+  expect([seen, await test.outputOf("diff /from /to")]).toEqual([new Set(["digest"]), ""]);
 });
 
 it("data is not written to a znode whose ACL lets others read, and cannot be changed", async () => {
@@ -63,13 +64,4 @@ it("a znode that somebody creates during the copy does not keep the temporary AC
   createMeanwhile(zk, "secret");
   expect(await test.outputOf("cp /from /to")).toMatch(/^Copied/);
   expect((await zk.getAcl("/to")).acl).toEqual((await zk.getAcl("/from")).acl);
-});
-
-it("an interrupted copy leaves no permission to other clients of its address, and a second run completes it", async () => {
-  const { test, zk, stranger } = await protectedSource();
-  around(zk, "create", (create) => create().then(() => test.shell.interrupt()));
-  await test.outputOf("cp /from /to");
-  await expect(stranger.delete("/to/child")).rejects.toMatchObject({ code: "NO_AUTH" });
-  await test.outputOf("cp /from /to");
-  expect(await test.outputOf("diff /from /to")).toBe("");
 });

@@ -322,9 +322,10 @@ export class TreeWriter {
     const { zk, signal } = this.options;
     try {
       const identities = await again(signal, () => zk.whoAmI());
-      const perms = Permission.WRITE | Permission.CREATE | Permission.DELETE | Permission.ADMIN;
+      // A second run must read the znode, or it takes it for somebody else's.
       if (identities.some(({ scheme }) => AUTHENTICATED_SCHEMES.includes(scheme)))
-        return { scheme: "auth", id: "", perms };
+        return { scheme: "auth", id: "", perms: Permission.ALL };
+      const perms = Permission.ALL & ~Permission.READ;
       const id = identities.find(({ scheme }) => scheme === "ip")?.id ?? "";
       // ZooKeeper knows only IPv4 addresses in ACLs.
       return /^\d+\.\d+\.\d+\.\d+$/.test(id) ? { scheme: "ip", id, perms } : undefined;
