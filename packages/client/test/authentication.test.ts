@@ -1,10 +1,14 @@
 import { writeFileSync } from "node:fs";
+import { connect as connectTcp, type Socket } from "node:net";
 import { join } from "node:path";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { clientWith, GssapiCaller, keytabOf, newKey } from "@rookery/credentials/internal";
-import { startTestServer } from "@rookery/server/testing";
+import { startTestGate, startTestServer } from "@rookery/server/testing";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { describe, expect, it } from "vitest";
-import { connect } from "../src/index.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { connectIn } from "../src/client.ts";
+import { type Environment, realEnvironment } from "../src/environment.ts";
+import { connect, createClient } from "../src/index.ts";
 
 const sasl = { users: new Map([["bob", "bobsecret"]]) };
 
@@ -35,6 +39,86 @@ describe("SASL authentication", () => {
       code: "AUTH_FAILED",
       message: expect.stringMatching(/npm package kerberos.*libkrb5/),
     });
+  });
+});
+
+describe("a function as sasl", () => {
+  /** A client whose function gives what `secret.read` does, and the errors of its attempts. */
+  async function start(options: { readonly connectTimeoutMs?: number; readonly sessionTimeoutMs?: number } = {}) {
+    const server = await startTestServer({ sasl });
+    const secret = { read: async (): Promise<unknown> => ({ user: "bob", password: "bobsecret" }) };
+    const errors: Error[] = [];
+    const zk = createClient(server.connectString, {
+      ...options,
+      sasl: () => secret.read() as Promise<typeof STALE>,
+      onConnectError: (error) => errors.push(error),
+    });
+    const dispose = () => zk.close().then(() => server.stop());
+    return { server, zk, secret, valid: secret.read, errors, [Symbol.asyncDispose]: dispose };
+  }
+  const STALE = { user: "bob", password: "hunter2" };
+
+  it.each<[string, () => Promise<unknown>, string]>([
+    ["gives a password that is refused", async () => STALE, 'refuses user "bob"'],
+    ["throws", () => Promise.reject(new Error("the vault is sealed")), "the vault is sealed"],
+    ["gives no credentials", async () => "hunter2", "The result of sasl must be"],
+  ])("a client keeps its session while its function %s, and then uses the new password", async (_, read, text) => {
+    await using started = await start();
+    const { server, zk, secret, valid, errors } = started;
+    await zk.create("/mine", "", { mode: "ephemeral" });
+    const { sessionId } = zk;
+    secret.read = read;
+    await server.dropConnections();
+    await expect.poll(() => errors.length).toBeGreaterThan(1);
+    expect([zk.state, errors[0]?.message]).toEqual(["suspended", expect.stringContaining(text)]);
+    expect(errors[0]?.message).not.toContain("hunter2");
+    secret.read = valid;
+    expect(await zk.whoAmI()).toContainEqual({ scheme: "sasl", id: "bob" });
+    expect((await zk.exists("/mine"))?.ephemeralOwner).toBe(sessionId);
+  });
+
+  it("a function that never returns is called again", async () => {
+    await using started = await start({ connectTimeoutMs: 50 });
+    const { zk, secret, valid, errors } = started;
+    secret.read = () => new Promise(() => {});
+    zk.events.on("state", () => {});
+    await expect.poll(() => errors[0]?.message).toContain("sasl gave no result within 50 ms");
+    secret.read = valid;
+    await expect.poll(() => zk.state).toBe("connected");
+  });
+
+  it("refused attempts do not keep the session and its ephemerals for ever", async () => {
+    await using started = await start({ sessionTimeoutMs: 10_000 });
+    const { server, zk, secret, valid, errors } = started;
+    const states: string[] = [];
+    zk.events.on("state", (state) => states.push(state));
+    await zk.sync();
+    const { sessionId } = zk;
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    secret.read = async () => STALE;
+    await server.dropConnections();
+    // A pause between attempts is shorter than a step. So a server grants the session at least every 4 s.
+    for (let step = 0; step < 4; step++) {
+      const count = errors.length;
+      await vi.advanceTimersByTimeAsync(4000);
+      await vi.waitFor(() => expect(errors.length).toBeGreaterThan(count), { interval: 1 });
+    }
+    expect(states).toContain("expired");
+    secret.read = valid;
+    await vi.waitFor(() => expect(zk.state).toBe("connected"));
+    expect(zk.sessionId).not.toBe(sessionId);
+  });
+
+  it("connect fails at once if the first password is refused, and createClient tries again", async () => {
+    await using started = await start();
+    const { server, zk, secret, valid, errors } = started;
+    await expect(connect(server.connectString, { sasl: () => STALE })).rejects.toMatchObject({ code: "AUTH_FAILED" });
+    secret.read = async () => STALE;
+    const asked = zk.whoAmI();
+    await expect.poll(() => errors.length).toBeGreaterThan(0);
+    secret.read = valid;
+    expect(await asked).toContainEqual({ scheme: "sasl", id: "bob" });
   });
 });
 
@@ -72,6 +156,40 @@ describe("a session with Kerberos", () => {
     await expect.poll(() => failures.length === 0 && bob.state).toBe("connected");
     expect(await bob.whoAmI()).toContainEqual({ scheme: "sasl", id: "bob@R" });
     expect(await bob.exists("/mine")).toBeDefined();
+  });
+
+  it.each([
+    ["is not asked while the first authenticates for a second", 1000, 1],
+    ["is left when the first has authenticated after all", 5000, 2],
+  ])("a second server %s", async (_, slowMs, dials) => {
+    await using started = await start();
+    const { server, options } = started;
+    await using silent = await startTestGate({ server: server.port });
+    silent.pause();
+    const sockets: Socket[] = [];
+    const timers = new Map<() => void, number>();
+    const environment: Environment = {
+      ...realEnvironment,
+      after(ms, act) {
+        timers.set(act, ms);
+        return { stop: () => void timers.delete(act) };
+      },
+      dial() {
+        const socket = connectTcp({ host: "127.0.0.1", port: sockets.length === 0 ? server.port : silent.port });
+        sockets.push(socket);
+        return socket;
+      },
+    };
+    const begin = async () => {
+      await nextIteration();
+      for (const [act, ms] of Array.from(timers)) if (ms <= slowMs) act();
+      await nextIteration();
+      return options.sasl.begin();
+    };
+    const slow = { ...options, sasl: { ...options.sasl, begin } };
+    await using bob = await connectIn(environment, "127.0.0.1:1,127.0.0.1:2", slow);
+    expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false, true].slice(0, dials));
+    expect(await bob.whoAmI()).toContainEqual({ scheme: "sasl", id: "bob@R" });
   });
 
   it("a Kerberos session ends when the KDC refuses the client", async () => {

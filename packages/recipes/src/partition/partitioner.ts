@@ -27,6 +27,7 @@ import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
 import { problemsTo } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
+import { runUntilStopped } from "../support/stopping.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { abortable, aborted, about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { Claims } from "./claims.ts";
@@ -100,7 +101,7 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  *   expire. After an expiry the member joins again by itself. A share may be empty.
  * - **A crash stops only the items that the crashed member holds**, until its session expires. A member does not wait
  *   for its whole share: after a second it works on the items that it has got, and gets a new share when more follow.
- *   It keeps an item that has become another member's until that member asks for it.
+ *   It reports such a share as a `problem`. It keeps an item that has become another member's until that member asks for it.
  * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a
  *   backoff.
  *
@@ -239,10 +240,10 @@ export class SetPartitioner implements AsyncDisposable {
 
   /**
    * Works on one share after the other. Calls `work` for each share, with the share and its token last, and gives the
-   * share up when its signal is aborted and `work` has ended. Returns when the partitioner is closed. `close` waits for
-   * `work` to end, so `work` must not wait for `close`.
+   * share up when its signal is aborted and `work` has ended. Resolves when the partitioner is closed or `signal` is
+   * aborted, after `work` has ended. `close` waits for `work` too, so `work` must not wait for `close`.
    *
-   * @throws what `work` throws; the error that the member failed with; `ABORTED`. The share has been given up then.
+   * @throws what `work` throws; the error that the member failed with. The share has been given up then.
    */
   async run(
     work: (items: readonly string[], signal: AbortSignal, share: Share) => Promise<void>,
@@ -250,7 +251,13 @@ export class SetPartitioner implements AsyncDisposable {
   ): Promise<void> {
     checkArgument("work", work, rules.function);
     checkOptions("run", options, SIGNAL_RULES);
-    const { signal } = options;
+    await runUntilStopped(options.signal, this.workOnShares(work, options.signal));
+  }
+
+  private async workOnShares(
+    work: Parameters<SetPartitioner["run"]>[0],
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
     while (this.current !== "closed") {
       let share: Share;
       try {
@@ -410,6 +417,17 @@ export class SetPartitioner implements AsyncDisposable {
     return Number.POSITIVE_INFINITY;
   }
 
+  /** A program that takes its items from `partition`, and not from its share, would work on those of others. */
+  private reportMissing(items: readonly string[]): void {
+    const held = new Set(items);
+    const missing = [...(this.division?.own ?? [])].filter((item) => !held.has(item));
+    if (missing.length === 0) return;
+    const text =
+      `${this.path}: the share lacks ${missing.length} of this member's items, such as ${JSON.stringify(missing[0])}, ` +
+      "which a slow or dead member holds. Work only on the items of the share";
+    problemsTo(this.events, "the partitioner goes on")(new CoordinationError("NODE_EXISTS", text, { path: this.path }));
+  }
+
   private begin(items: readonly string[]): void {
     const leases = items.map((item) => this.claims.holdOf(item));
     // A lease that has ended meanwhile has rung the bell.
@@ -430,6 +448,7 @@ export class SetPartitioner implements AsyncDisposable {
     share.signal.addEventListener("abort", onEnd, { once: true });
     this.become("acquired");
     for (const waiter of this.waiters.splice(0)) waiter.resolve(share);
+    this.reportMissing(items);
   }
 
   private itemsOf(identifier: string, members: readonly string[]): readonly string[] {
