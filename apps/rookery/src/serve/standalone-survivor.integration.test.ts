@@ -23,9 +23,7 @@ describe("a survivor that is recovered as a standalone server", { timeout: 300_0
     const survivor = await serve(1, 1);
     const old = await serve(2, 1, 2);
     expect((await old.ended).code).toBe(1);
-    expect(old.problems()).toMatch(
-      /Two ensembles have met.*lead to this machine.*up to zxid 0x\w+, made until 20/s,
-    );
+    expect(old.problems()).toMatch(/Two ensembles have met.*lead to this machine.*up to zxid 0x\w+, made until 20/s);
     expect(await ask(survivor.port, "srvr")).toContain("Mode: standalone");
     expect(await readZnode(survivor.port, "/kept")).toBe("yes");
 

@@ -152,6 +152,15 @@ describe("an empty server", () => {
   const JOINS = [{ type: "allowBootstrap", isAllowed: false }];
   const meet = (peer: PeerIdentity, dialled: boolean) => step(initialState(), empty, { type: "hello", peer, dialled });
 
+  // kills mutation: disconnect-other-cluster
+  it("drops a connection from the time before its ends joined different ensembles", () => {
+    const state = initialState();
+    step(state, empty, { type: "hail", from: 1, clusterId: "source" });
+    step(state, empty, { type: "hail", from: 3, clusterId: "stranger" });
+    expect(step(state, viewOf("source", 2), { type: "promises" })).toEqual([{ type: "disconnect", sid: 3 }]);
+  });
+
+  // kills mutation: bootstrap-beside-data
   it.each(KINDS)("joins ensemble %s only if its lines lead there, and then bootstraps nothing", (kind) => {
     const elsewhere = helloOf(viewOf(kind, 1, on("x", "b", "z")));
     expect(meet(helloOf(viewOf(kind, 1)), false)).toEqual(JOINS);

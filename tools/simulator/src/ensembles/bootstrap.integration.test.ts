@@ -26,7 +26,7 @@ const SIZES = [
 ] as const;
 
 describe("the servers of the lines, when all of them return with empty disks", () => {
-  // kills mutation: auto-join-needs-permit, bootstrap-permit, listen-before-bootstrap, bootstrap-beside-data, given-id-never-bootstraps
+  // kills mutation: auto-join-needs-permit, bootstrap-permit, listen-before-bootstrap, given-id-never-bootstraps
   it.each(withSeeds(["defaults", "clusterId", "call"].flatMap((guard) => SIZES.map((size) => ({ guard, size })))))(
     "bootstrap nothing without a permit, nor with one if they have a clusterId or a server with data calls: %j",
     ({ seed, guard, size }) =>
@@ -60,7 +60,7 @@ describe("the servers of the lines, when all of them return with empty disks", (
       }),
   );
 
-  // kills mutation: disconnect-other-cluster, refuse-other-cluster
+  // kills mutation: refuse-other-cluster
   it.each(withSeeds(SIZES.map((size) => ({ size }))))(
     "bootstrap with a false permit behind a partition, and the two ensembles then refuse each other: %j",
     ({ seed, size }) =>

@@ -208,7 +208,11 @@ describe("the servers of a changed ensemble", () => {
   });
 
   it("an ensemble can grow from one server, and shrink to one again", async () => {
-    const cluster = await Cluster.start({ ...SETTINGS, voters: 1, ensemble: { standaloneEnabled: false, rewritesLines: true } });
+    const cluster = await Cluster.start({
+      ...SETTINGS,
+      voters: 1,
+      ensemble: { standaloneEnabled: false, rewritesLines: true },
+    });
     const client = await operator(cluster, 1);
     for (const sid of [2, 3]) await cluster.add(sid);
     await cluster.untilAllServe();

@@ -254,7 +254,11 @@ describe("the boot state of the consensus", () => {
     ];
     const boot = await bootOf(engine, { consensus: writeEpochs(rows) }, LIFE);
     const [marked] = await engine.log.read(4, { entriesMax: 1, bytesMax: 1 });
-    expect(boot.epochs).toEqual([...rows.slice(0, 2), { ...rows[2], mark: marked?.chain }, { epoch: 9, leader: 9, startIndex: 5 }]);
+    expect(boot.epochs).toEqual([
+      ...rows.slice(0, 2),
+      { ...rows[2], mark: marked?.chain },
+      { epoch: 9, leader: 9, startIndex: 5 },
+    ]);
     expect(boot).toMatchObject({
       ...LIFE,
       firstIndex: 1,
