@@ -63,15 +63,16 @@ it("the console lists the jobs that the library lists, and hides what an ACL hid
 it("the console pauses, retries and removes for a visitor whom the ACL allows it", async () => {
   await using opened = await open();
   const { zk, queue, ann, bob } = opened;
+  const [flaky, dead, stuck] = await Promise.all(["flaky", "dead", "stuck"].map((id) => queue.get(id)));
   const changes = [
     { action: "pause" },
-    { action: "retry", job: "flaky" },
-    { action: "retry", job: "dead" },
-    { action: "remove", job: "stuck", force: true },
+    { action: "retry", job: flaky?.path },
+    { action: "retry", job: dead?.path },
+    { action: "remove", job: stuck?.path, force: true },
   ];
   const before = await queue.list();
   for (const change of changes) expect(await bob("jobs", { path: "/q", ...change })).toMatchObject({ status: 403 });
-  expect(await ann("jobs", { path: "/q", action: "remove", job: "stuck" })).toMatchObject({ status: 409 });
+  expect(await ann("jobs", { path: "/q", action: "remove", job: stuck?.path })).toMatchObject({ status: 409 });
   expect([await queue.list(), await queue.isPaused()]).toEqual([before, false]);
 
   for (const change of changes) expect(await ann("jobs", { path: "/q", ...change })).toEqual({ status: 200 });
@@ -87,6 +88,7 @@ it("the console removes a job from a queue whose locks' container has gone", asy
   await end();
   await expect.poll(async () => (await queue.counts()).active).toBe(0);
   await zk.deleteRecursive("/q-locks");
-  expect(await ann("jobs", { path: "/q", action: "remove", job: "flaky" })).toEqual({ status: 200 });
+  const job = (await queue.get("flaky"))?.path;
+  expect(await ann("jobs", { path: "/q", action: "remove", job })).toEqual({ status: 200 });
   expect([await queue.has("flaky"), (await zk.getAcl("/q-locks")).acl]).toEqual([false, [ANN, READERS]]);
 });

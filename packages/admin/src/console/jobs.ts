@@ -49,7 +49,11 @@ export function changeJobs(visit: TreeVisit, body: unknown): Promise<object> {
 function change(store: QueueStore, fields: Fields): Promise<Outcome> {
   const action = oneOf(fields, "action", ["pause", "resume", "retry", "remove"]);
   if (action === "pause" || action === "resume") return setPaused(store, action === "pause");
-  return (action === "retry" ? retryJob : removeJob)(store, referenceIn(fields, "job"), fields.force === true);
+  return (action === "retry" ? retryJob : removeJob)(
+    store,
+    { path: referenceIn(fields, "job") },
+    fields.force === true,
+  );
 }
 
 function referenceIn(fields: Fields, name: string): string {

@@ -14,7 +14,7 @@ import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { nextVersion } from "../support/versions.ts";
 import { encodeState, type JobState, NO_STATE, readState, type StoredState, statePath } from "./attempt-record.ts";
 import { idPathOf, isConflict, type QueueHost, type Write } from "./queue-context.ts";
-import { newRunId, runIdOf } from "./run-label.ts";
+import { newRunId, type Revocation, revocationOf, runIdOf } from "./run-label.ts";
 
 /** Why a run has not begun. */
 export type Refusal =
@@ -24,6 +24,8 @@ export type Refusal =
 /** What is known of an item's znodes. */
 interface View {
   readonly lock: "ours" | "free" | "other";
+  /** Set if this run's lock was read. Otherwise nobody is known to have written to it. */
+  readonly lockData?: { readonly version: number; readonly revocation: Revocation | undefined };
   readonly state: StoredState | undefined;
   readonly hasItem: boolean;
   /** The znode that reserves the item's id, if there is one. */
@@ -122,8 +124,10 @@ export class Run {
    * Ends the run and deletes the item, together with the operations of `also`. If the lock was lost, that is done only
    * if nobody else holds it. Returns false if it was not done. The run then stays listed, so that an item whose runs
    * always outlast their sessions is eventually dead-lettered.
+   *
+   * @param isRequeue - `also` adds the item again, so it keeps its id. That is left out if an operator removes it.
    */
-  async remove(also: Write = (transaction) => transaction, { keepsId = false } = {}): Promise<boolean> {
+  async remove(also: Write = (transaction) => transaction, { isRequeue = false } = {}): Promise<boolean> {
     let isRemoved = false;
     await this.step((view, mayBeDone) => {
       isRemoved = view.hasItem ? view.lock !== "other" : mayBeDone && isRemoved;
@@ -132,8 +136,11 @@ export class Run {
       let all = this.transaction();
       if (view.lock === "free") all = all.create(this.lockPath, this.id, { mode: "ephemeral", acl: this.host.acl });
       all = this.writeState(all, view.state, undefined).delete(this.itemPath);
-      if (view.idPath !== undefined && !keepsId) all = all.delete(view.idPath);
-      return also(all).delete(this.lockPath);
+      // An operator who removes the item cannot follow it to its new name. So the version of the lock is checked.
+      if (isRequeue && view.lockData?.revocation !== "remove")
+        return also(all).delete(this.lockPath, { version: view.lockData?.version ?? 0 });
+      if (view.idPath !== undefined) all = all.delete(view.idPath);
+      return (isRequeue ? all : also(all)).delete(this.lockPath);
     });
     return isRemoved;
   }
@@ -220,21 +227,21 @@ export class Run {
       const state = await readState(this.host, this.name, item, undefined);
       const lock = await this.readLock();
       const hasId = idPath !== undefined && (await client.exists(idPath)) !== undefined;
-      return { lock, state, hasItem: item !== undefined, idPath: hasId ? idPath : undefined };
+      return { ...lock, state, hasItem: item !== undefined, idPath: hasId ? idPath : undefined };
     });
   }
 
-  private async readLock(): Promise<View["lock"]> {
+  private async readLock(): Promise<Pick<View, "lock" | "lockData">> {
     try {
       const found = await ifExists(this.host.client.get(this.lockPath, { expectedCodes }));
-      if (found === undefined) return "free";
+      if (found === undefined) return { lock: "free" };
       // Somebody may have overwritten the id.
-      if (runIdOf(found.data) !== this.id && found.stat.czxid !== this.token) return "other";
+      if (runIdOf(found.data) !== this.id && found.stat.czxid !== this.token) return { lock: "other" };
       this.token = found.stat.czxid;
       this.session = found.stat.ephemeralOwner;
-      return "ours";
+      return { lock: "ours", lockData: { version: found.stat.version, revocation: revocationOf(found.data, this.id) } };
     } catch (error) {
-      if (isCoordinationError(error, "NO_AUTH")) return "other";
+      if (isCoordinationError(error, "NO_AUTH")) return { lock: "other" };
       throw error;
     }
   }

@@ -57,8 +57,8 @@ export interface ConsumeOptions<T = unknown> {
   readonly signal?: AbortSignal | undefined;
   /**
    * The grace period: how long running handlers may go on once `consume` is to end, in milliseconds. After that their
-   * `context.signal` is aborted, and they get one more second to end. Their items then go back to the queue, which uses
-   * up no attempt, and `consume` resolves. Default: no limit.
+   * `context.signal` is aborted, and they get one more second to end. Their items then go back to the queue, whether they
+   * return or throw. That uses up no attempt, and `consume` resolves. Default: no limit.
    */
   readonly graceMs?: number | undefined;
   /**

@@ -6,8 +6,8 @@ import { CoordinationError } from "@rookery/client";
 import { encodeState, statePath } from "./attempt-record.ts";
 import { failedName, originalName } from "./dead-letter-format.ts";
 import { addDiscard, addRemoval, addReturn, addUnlocked } from "./item-writes.ts";
-import { type DeadJob, type FoundJob, HIDDEN, type LiveJob, pathOf, recordOf } from "./job-info.ts";
-import { findExactly, findJob, readDead, readLive } from "./job-lookup.ts";
+import { type DeadJob, type FoundJob, HIDDEN, type LiveJob, pathOf, recordOf, visible } from "./job-info.ts";
+import { findExactly, findJob, type JobReference, readDead, readLive } from "./job-lookup.ts";
 import { JOBS } from "./layout.ts";
 import { PAUSED } from "./pause-flag.ts";
 import { idPathOf } from "./queue-context.ts";
@@ -43,7 +43,7 @@ export function setPaused(store: QueueStore, isPaused: boolean): Promise<Outcome
 }
 
 /** Restores a dead letter, ends a backoff or, if `force`, has an active run interrupted. */
-export function retryJob(store: QueueStore, id: string, force: boolean): Promise<Outcome> {
+export function retryJob(store: QueueStore, id: JobReference, force: boolean): Promise<Outcome> {
   return untilDecided(store.path, async () => {
     const job = await store.current(() => findJob(store, id));
     if (job === undefined) return "missing";
@@ -54,7 +54,7 @@ export function retryJob(store: QueueStore, id: string, force: boolean): Promise
 }
 
 /** Deletes a job. If `force`, an active run is interrupted for that. */
-export function removeJob(store: QueueStore, id: string, force: boolean): Promise<Outcome> {
+export function removeJob(store: QueueStore, id: JobReference, force: boolean): Promise<Outcome> {
   let find = (): Promise<FoundJob | undefined> => findExactly(store, id);
   let ifMissing: Outcome = "missing";
   return untilDecided(store.path, async () => {
@@ -143,8 +143,11 @@ async function revoke(store: QueueStore, job: LiveJob, revocation: Revocation): 
   }
   // The last listed run holds the lock. The lock's own data may be a late revocation of the run before.
   const runId = recordOf(job, store.nowMs())?.runs.at(-1) ?? runIdOf(lock.data);
+  const state = visible(job.state);
   const isAsked = await store.commit((steps) => {
     steps.check(path, versionOf(item));
+    // The state and the lock were read one after the other, and a run may have begun in between.
+    if (state !== undefined) steps.check(statePath(store, job.name), versionOf(state.stat));
     steps.set(lockPath, revokedLock(runId, revocation), versionOf(lock.stat));
   });
   if (!isAsked) return false;

@@ -16,7 +16,7 @@ export type JobStatus = (typeof JOB_STATUSES)[number];
 export interface JobInfo {
   /** Its `jobId`, or else the name of its znode. */
   readonly id: string;
-  /** The path of its znode. Wherever an id is taken, this names exactly this job, and no later one with its id. */
+  /** The path of its znode. It can stand for the id, and then names no later job with that id. */
   readonly path: string;
   readonly state: JobStatus;
   readonly priority: number;

@@ -38,8 +38,10 @@ export const SELECTION_RULES: OptionRules<JobSelection> = {
   after: rules.string,
 };
 
-/** A page looks at this many names at least, since marks, states and jobs in other states lie between its own. */
+/** A page of one live state looks at this many names at least, since marks and other jobs lie between its own. */
 const NAMES_MIN = 200;
+/** Any other page looks at this many more than it needs: `ids`, `schedules`, and one that shows whether more follow. */
+const NAMES_EXTRA = 3;
 /** How many names one request of a search reads. */
 const SEARCH_PAGE = 1000;
 /** How many jobs are read at a time. */
@@ -48,7 +50,7 @@ const BATCH = 100;
 /** One page of names, and the znodes of its jobs. So the cost does not depend on the length of the queue. */
 export async function listJobs(store: QueueStore, selection: JobSelection): Promise<JobPage> {
   const { state, limit = 100, after = "" } = selection;
-  const asked = Math.max(NAMES_MIN, 2 * limit);
+  const asked = state === undefined || state === "failed" ? limit + NAMES_EXTRA : Math.max(NAMES_MIN, 2 * limit);
   const { directory, jobOf } = sourceOf(store, state);
   const names = await store.names(directory, after, asked);
   const fitting = names.filter((name) => jobOf(name) !== undefined);
@@ -81,10 +83,13 @@ export async function isQueuePaused(store: QueueStore): Promise<boolean> {
   return (await pauseFlagOf(await store.stat(store.path), () => store.get(store.path))).isPaused;
 }
 
-/** The job with this id, or else the last dead letter that it has become. */
-export async function findJob(store: QueueStore, id: string): Promise<FoundJob | undefined> {
+/** A job's `jobId`, name or path, tried in this order. An object names only the job at its path. */
+export type JobReference = string | Pick<JobInfo, "path">;
+
+/** As {@link findExactly}, or else the last dead letter with this id. */
+export async function findJob(store: QueueStore, id: JobReference): Promise<FoundJob | undefined> {
   const found = await findExactly(store, id);
-  if (found !== undefined || nameInPath(store.path, id) !== undefined) return found;
+  if (found !== undefined || typeof id !== "string") return found;
   let last: { readonly name: string; readonly token: bigint } | undefined;
   for await (const name of allNames(store, store.failedPath)) {
     const original = originalName(name);
@@ -95,17 +100,35 @@ export async function findJob(store: QueueStore, id: string): Promise<FoundJob |
   return last && readDead(store, last.name);
 }
 
-/** The job that has this path, `jobId` or name now. A dead letter has given its `jobId` up. */
-export async function findExactly(store: QueueStore, id: string): Promise<FoundJob | undefined> {
-  const live = nameInPath(store.path, id);
+/** As {@link findJob}, with the job's data. That is undefined if it cannot be read. */
+export async function getJob(store: QueueStore, id: string): Promise<{ job: JobInfo; data?: Buffer } | undefined> {
+  for (;;) {
+    const found = await findJob(store, id);
+    if (found === undefined) return undefined;
+    const job = infoOf(store, found, store.nowMs());
+    const znode = await orHidden(store.get(job.path));
+    // A job whose znode has gone may have moved.
+    if (znode !== undefined) return znode === HIDDEN ? { job } : { job, data: znode.data };
+  }
+}
+
+/** The job that has this `jobId`, name or path now. A dead letter has given its `jobId` up. */
+export async function findExactly(store: QueueStore, id: JobReference): Promise<FoundJob | undefined> {
+  if (typeof id !== "string") return findAt(store, id.path);
+  for (let name = await nameOfId(store, id); name !== undefined; name = await nameOfId(store, id)) {
+    // A job that is requeued keeps its id, and gets another name.
+    const job = await readLive(store, name);
+    if (job !== undefined) return job;
+  }
+  if (id.includes("/")) return findAt(store, id);
+  return (await findAt(store, `${store.path}/${id}`)) ?? findAt(store, `${store.failedPath}/${id}`);
+}
+
+async function findAt(store: QueueStore, path: string): Promise<FoundJob | undefined> {
+  const live = nameInPath(store.path, path);
   if (live !== undefined && isItem(JOBS, live)) return readLive(store, live);
-  const dead = nameInPath(store.failedPath, id);
-  if (dead !== undefined && originalName(dead) !== undefined) return readDead(store, dead);
-  const name = await nameOfId(store, id);
-  if (name !== undefined) return readLive(store, name);
-  if (id.includes("/")) return undefined;
-  const job = isItem(JOBS, id) ? await readLive(store, id) : undefined;
-  return job ?? (isItem(JOBS, originalName(id) ?? "") ? readDead(store, id) : undefined);
+  const dead = nameInPath(store.failedPath, path);
+  return dead !== undefined && isItem(JOBS, originalName(dead) ?? "") ? readDead(store, dead) : undefined;
 }
 
 function nameInPath(directory: string, path: string): string | undefined {
@@ -151,7 +174,7 @@ export async function readDead(store: QueueStore, name: string): Promise<DeadJob
 }
 
 /** One znode that cannot be read must not hide the other jobs. */
-export function orHidden<T>(reading: Promise<T>): Promise<T | typeof HIDDEN> {
+function orHidden<T>(reading: Promise<T>): Promise<T | typeof HIDDEN> {
   return reading.catch((error) =>
     isCoordinationError(error, "NO_AUTH", "REPLY_TOO_LARGE") ? HIDDEN : Promise.reject(error),
   );

@@ -12,16 +12,8 @@ import { decodedItem } from "./dead-letters.ts";
 import { DELAY_RULES, dueMsOf } from "./delay-options.ts";
 import { addReservation, stepsOf } from "./item-writes.ts";
 import { removeJob, retryJob, setPaused } from "./job-control.ts";
-import { infoOf, type JobInfo, pathOf, visible } from "./job-info.ts";
-import {
-  findJob,
-  isQueuePaused,
-  type JobPage,
-  type JobSelection,
-  listJobs,
-  orHidden,
-  SELECTION_RULES,
-} from "./job-lookup.ts";
+import type { JobInfo } from "./job-info.ts";
+import { getJob, isQueuePaused, type JobPage, type JobSelection, listJobs, SELECTION_RULES } from "./job-lookup.ts";
 import { JOBS, jobIdPath, jobPrefix, PRIORITY_DEFAULT, PRIORITY_MAX } from "./layout.ts";
 import { offerOptions } from "./offer-options.ts";
 import { commitOnce, ensureQueue, isConflict, type Write } from "./queue-context.ts";
@@ -176,11 +168,8 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
       checkArgument("id", id, REFERENCE, this.path);
       const store = clientStore(this.host, signal);
       return this.readInOrder(signal, async () => {
-        const job = await findJob(store, id);
-        const znode = job && (await orHidden(store.get(pathOf(store, job))));
-        if (job === undefined || znode === undefined) return undefined;
-        const data = visible(znode)?.data;
-        return { ...infoOf(store, job, store.nowMs()), item: data && decodedItem(this.host, data) };
+        const { job, data } = (await getJob(store, id)) ?? {};
+        return job && { ...job, item: data && decodedItem(this.host, data) };
       });
     });
   }

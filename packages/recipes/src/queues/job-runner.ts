@@ -106,7 +106,7 @@ export class Job<T> {
     try {
       this.onState(run.session === client.sessionId ? client.state : "expired");
       trust.renew();
-      const [item] = await Promise.all([this.read(), this.watchLock()]);
+      const [item] = await Promise.all([this.read(), this.watchLock(this.worker.stop)]);
       const onDistrust = (why: Distrust) => this.lose(why, DISTRUST_TEXTS[why]);
       if (trust.isFresh) {
         // mutation: job-watches-trust
@@ -224,6 +224,8 @@ export class Job<T> {
     } finally {
       clearTimeout(timer);
     }
+    // A handler that returns because of its signal has not done the job.
+    if (this.interruption !== undefined) throw this.interruption;
   }
 
   /**
@@ -287,7 +289,7 @@ export class Job<T> {
       case "requeue":
         this.worker.cooldowns.begin(item.data, pauseEndMs);
         return run.remove((all) => all.create(`${path}/${prefixOf(run.name)}`, item.data, { sequential: true, acl }), {
-          keepsId: true,
+          isRequeue: true,
         });
     }
   }
@@ -363,7 +365,7 @@ export class Job<T> {
   }
 
   /** Watches the lock, and makes sure that it is still this run's. */
-  private async watchLock(signal: AbortSignal | undefined = this.worker.stop): Promise<void> {
+  private async watchLock(signal: AbortSignal | undefined): Promise<void> {
     const { lockPath, token } = this.run;
     const readLock = () => this.host.client.exists(lockPath, { watch: this.onLockEvent, signal });
     const reading = retryTransient(this.worker.host.client, signal, readLock);
@@ -386,15 +388,15 @@ export class Job<T> {
   }
 
   private readonly onLockEvent = (event: WatchEvent): void => {
-    if (!this.isHandling || this.abort.signal.aborted) return;
+    if (!this.isHandling) return;
     if (event.type === "deleted") {
       // mutation: job-lock-deleted
       this.lose("NO_NODE", "it was deleted");
       return;
     }
-    // A handler continues after its consumer was stopped, and so does the watch. If the watch fails, the client has
-    // ended, which `onState` reports.
-    detached(() => this.watchLock(this.abort.signal)).catch(() => {});
+    // A handler may continue after its consumer was stopped or its signal was aborted, and so does the watch. If the
+    // watch fails, the client has ended, which `onState` reports.
+    detached(() => this.watchLock(undefined)).catch(() => {});
   };
 
   private lose(code: CoordinationErrorCode, why: string): void {

@@ -6,7 +6,15 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { canRestart, untilAborted, worldOfTest } from "../../test/world.ts";
 import { textCodec } from "../support/codec.ts";
 import { Deferred } from "../support/deferred.ts";
-import { type ConsumeOptions, type Handler, type ItemContext, JobQueue, type JobSelection, Queue } from "./index.ts";
+import {
+  type ConsumeOptions,
+  type FailureDecision,
+  type Handler,
+  type ItemContext,
+  JobQueue,
+  type JobSelection,
+  Queue,
+} from "./index.ts";
 import { removeJob } from "./job-control.ts";
 import { clientStore } from "./queue-store.ts";
 
@@ -37,7 +45,7 @@ function consume(queue: JobQueue<string>, handler: Handler<string>, options: Con
 }
 
 /** Lets the next job fail once, with a backoff of an hour. */
-async function failOne(queue: JobQueue<string>, decision: "retry" | "fail"): Promise<void> {
+async function failOne(queue: JobQueue<string>, decision: FailureDecision): Promise<void> {
   const stop = new AbortController();
   const work = (job: string) => {
     stop.abort();
@@ -131,6 +139,27 @@ describe("listing jobs", () => {
     const ids = await idsOf(queue, { limit });
     expect([ids.length, new Set(ids).size]).toEqual([count + 1, count + 1]);
     expect(await idsOf(queue, { limit, state: "delayed" })).toEqual(["later"]);
+  });
+
+  it("misses no job although the server ends its pages early", async () => {
+    const { queue } = await open();
+    // A page has at most 16 names of this length.
+    const ids = Array.from({ length: 40 }, (_, at) => `${"語".repeat(199)}${String.fromCodePoint(0x4e00 + at)}`);
+    await Promise.all(ids.map((jobId) => queue.add("job", { jobId })));
+    expect((await idsOf(queue)).sort()).toEqual(ids);
+    expect(await Promise.all(ids.map((id) => queue.remove(id)))).toEqual(ids.map(() => true));
+    expect(await queue.size()).toBe(0);
+  });
+
+  it("finds a job that becomes a dead letter while it is read", async () => {
+    const { queue, worker } = await open();
+    await queue.add("job", { jobId: "job" });
+    const get = queue.client.get.bind(queue.client);
+    vi.spyOn(queue.client, "get").mockImplementation(async (path, options) => {
+      if (path.startsWith("/q/job-")) await failOne(worker, "fail");
+      return get(path, options);
+    });
+    expect(await queue.get("job")).toMatchObject({ state: "failed", item: "job" });
   });
 
   // ZooKeeper has no pagination.
@@ -348,6 +377,90 @@ describe("retry and remove", () => {
     expect(seen).toEqual(["hung", "next"]);
   });
 
+  it("a forced retry runs the job again although its handler returns at the signal", async () => {
+    const { queue, worker } = await open();
+    await queue.add("job", { jobId: "job" });
+    let runs = 0;
+    await using _ = consume(worker, (_job, { signal }) => (++runs === 1 ? untilAborted(signal) : undefined));
+    await once(worker.events, "started");
+    const completed = once(worker.events, "completed");
+    expect(await queue.retry("job", { force: true })).toBe(true);
+    await completed;
+    expect(runs).toBe(2);
+  });
+
+  it("a forced remove reaches a run whose signal was aborted before", async () => {
+    const { queue, worker } = await open();
+    await queue.add("job", { jobId: "job" });
+    const deciding = new Deferred<void>();
+    const onFailure = () => {
+      deciding.resolve();
+      return forever();
+    };
+    await using _ = consume(worker, forever, { jobTimeoutMs: 1, onFailure });
+    await deciding.promise;
+    expect([await queue.remove("job", { force: true }), await queue.size()]).toEqual([true, 0]);
+  });
+
+  it.each(["retry", "fail", "requeue", "release"] as const)(
+    "a forced remove leaves nothing of a job whose onFailure then decides %s",
+    async (decision) => {
+      const { queue, worker } = await open();
+      await queue.add("job");
+      const deciding = new Deferred<string>();
+      const onFailure = async (_error: unknown, { path, signal }: ItemContext) => {
+        deciding.resolve(path);
+        await untilAborted(signal);
+        return decision;
+      };
+      await using _ = consume(worker, () => Promise.reject(new Error("no")), { onFailure, failurePauseMs: HOUR_MS });
+      const path = await deciding.promise;
+      await queue.pause();
+      expect(await queue.remove(path, { force: true })).toBe(true);
+      expect([await queue.size(), (await queue.counts()).failed]).toEqual([0, 0]);
+    },
+  );
+
+  it("remove follows a job that is requeued meanwhile, and does not only free its id", async () => {
+    const { queue, worker } = await open();
+    await queue.add("job", { jobId: "job" });
+    const exists = queue.client.exists.bind(queue.client);
+    let isRequeued = false;
+    vi.spyOn(queue.client, "exists").mockImplementation(async (path, options) => {
+      if (path.startsWith("/q/job-") && !isRequeued) {
+        isRequeued = true;
+        await failOne(worker, "requeue");
+      }
+      return exists(path, options);
+    });
+    expect([await queue.remove("job"), await queue.size()]).toEqual([true, 0]);
+  });
+
+  it("a jobId that is the path of another job names the job with that id", async () => {
+    const { queue, worker } = await open();
+    await queue.add("parent");
+    const jobId = (await queue.list()).jobs[0]?.path as string;
+    await queue.add("child", { jobId, priority: 0 });
+    expect([(await queue.get(jobId))?.item, await queue.remove(jobId)]).toEqual(["child", true]);
+    expect(await queue.poll()).toBe("parent");
+    await queue.add("child", { jobId });
+    await failOne(worker, "fail");
+    expect(await queue.get(jobId)).toMatchObject({ state: "failed", item: "child" });
+  });
+
+  it("a forced remove reaches a run that begins between its reads", async () => {
+    const { queue, worker } = await open();
+    await queue.add("job", { jobId: "job" });
+    const lock = "/q-locks/job-100-0-job-0000000001";
+    await queue.client.create(`${lock}.state`, JSON.stringify({ runs: ["crashed"], notBeforeMs: 0 }));
+    const store = clientStore({ ...queue, acl: undefined }, new AbortController().signal);
+    const earlier = [await store.get(`${lock}.state`)];
+    await using _ = consume(worker, (_job, { signal }) => untilAborted(signal));
+    await once(worker.events, "started");
+    const get = async (path: string) => (path.endsWith(".state") ? earlier.pop() : undefined) ?? store.get(path);
+    expect([await removeJob({ ...store, get }, "job", true), await queue.size()]).toEqual(["done", 0]);
+  });
+
   it("a lock is never taken from a worker that does not give it up", async () => {
     const { queue, worker } = await open();
     await queue.add("job", { jobId: "job" });
@@ -386,6 +499,18 @@ describe("the grace period", () => {
         { id: "heeding", state: "waiting", attempts: 0, crashes: 0 },
         { id: "hung", state: "waiting", attempts: 0, crashes: 0 },
       ]);
+  });
+
+  it("puts back a job whose handler returns at the signal", async () => {
+    const { queue, worker } = await open();
+    await queue.add("job");
+    const stop = new AbortController();
+    const work = (_job: string, { signal }: ItemContext) => {
+      stop.abort();
+      return untilAborted(signal);
+    };
+    await worker.consume(work, { signal: stop.signal, graceMs: 10 });
+    await expect.poll(async () => (await queue.list()).jobs).toMatchObject([{ state: "waiting", attempts: 0 }]);
   });
 
   it("lets a job end undisturbed, and does not outlast it", async () => {

@@ -17,7 +17,7 @@ export interface StoredZnode {
 export interface QueueStore extends QueuePaths {
   stat(path: string): Promise<StoredStat | undefined>;
   get(path: string): Promise<StoredZnode | undefined>;
-  /** The first `limit` children after this name, in the servers' order. */
+  /** The first `limit` children after this name, in the servers' order. There are fewer only at the end. */
   names(path: string, after: string, limit: number): Promise<readonly string[]>;
   /** The ACL for a znode that takes the place of this one. */
   aclFor(path: string): Promise<readonly Acl[] | undefined>;
@@ -40,9 +40,15 @@ export function clientStore(host: QueuePaths & Pick<QueueHost, "client" | "acl">
     failedPath,
     stat: (at) => read(() => client.exists(at, options)),
     get: (at) => read(() => client.get(at, options)),
-    async names(at, after, pageSize) {
-      const page = await read(() => client.childPages(at, { ...options, after, pageSize }).next());
-      return page?.value?.children ?? [];
+    async names(at, after, limit) {
+      const collect = async () => {
+        const names: string[] = [];
+        // A server ends a page early if the names are long, or lie among many deleted ones.
+        for await (const { children } of client.childPages(at, { ...options, after, pageSize: limit }))
+          if (names.push(...children) >= limit) break;
+        return names.slice(0, limit);
+      };
+      return (await read(collect)) ?? [];
     },
     aclFor: async () => acl,
     current: (act) => upToDate(client, signal, act),

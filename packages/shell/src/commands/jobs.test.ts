@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
 import { CREATOR_ALL_ACL, connect, digestId } from "@rookery/client";
-import { JobQueue, textCodec } from "@rookery/recipes";
+import { DelayQueue, JobQueue, textCodec } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { openShell } from "../../test/shell.ts";
@@ -51,6 +51,14 @@ it("jobs lists a queue in pages, and shows who runs a job and why one has failed
   );
 });
 
+it("jobs keeps an id on its row, and shows a job whose data an ACL hides", async () => {
+  const { zk, queue, run } = await open();
+  await queue.add("data", { jobId: "a\nactive    forged", priority: 1 });
+  expect(await run("jobs list --limit 1 /q")).toMatch(/^waiting {3}"a\\nactive {4}forged" {2}attempts=0\nMore/);
+  await zk.setAcl((await queue.get("next"))?.path as string, [{ perms: 31, scheme: "digest", id: digestId("a:b") }]);
+  expect(await run("jobs get /q next")).toMatch(/^state = waiting$.*data cannot be read/ms);
+});
+
 it("jobs prints with --json what the library returns", async () => {
   const { queue, run } = await open(true);
   const lines = (await run("jobs list /q")).trim().split("\n");
@@ -75,8 +83,10 @@ it("jobs pauses a queue, interrupts a job only with --force, and keeps the ACL o
 });
 
 it("jobs refuses a mistake, and changes nothing", async () => {
-  const { queue, run } = await open();
+  const { zk, queue, run } = await open();
+  await new DelayQueue(zk, "/delays").offer("item", { delayMs: 1 });
   for (const [line, said] of [
+    ["jobs list /delays", "is a DelayQueue or an IdQueue"],
     ["jobs pause /missing", "Node does not exist: /missing"],
     ["jobs pause /q next", "and no id"],
     ["jobs remove /q", "and the id of a job"],

@@ -3,7 +3,10 @@ import type { Acl } from "@rookery/client";
 import {
   clientStore,
   findJob,
+  getJob,
+  IDS,
   infoOf,
+  isItem,
   isQueuePaused,
   JOB_STATUSES,
   type JobInfo,
@@ -74,7 +77,9 @@ export const jobs: Command = {
       throw new Failure(`jobs ${name} takes a queue${verb.takesId ? " and the id of a job" : ", and no id"}`);
     const foreign = [...run.options.keys()].find((each) => ![...PATH_OPTIONS, ...verb.options].includes(each));
     if (foreign !== undefined) throw new Failure(`jobs ${name} has no option --${foreign}`);
-    return { path, ...(await verb.run(run, await storeOf(run, path, verb.writes), id ?? "")) };
+    const store = await storeOf(run, path, verb.writes);
+    if (name !== "pause" && name !== "resume") await refuseOtherLayout(store);
+    return { path, ...(await verb.run(run, store, id ?? "")) };
   },
 };
 
@@ -93,6 +98,13 @@ async function storeOf({ zk, signal, options }: Run, path: string, writes: boole
     throw new Failure(`Insufficient permission : ${of}`, { code: "NO_AUTH", path: of, hint });
   };
   return { ...clientStore({ ...paths, client: zk, acl: writes ? await aclFor(path) : undefined }, signal), aclFor };
+}
+
+/** Otherwise such a queue would seem to be empty. */
+async function refuseOtherLayout(store: QueueStore): Promise<void> {
+  const [first = ""] = await store.names(store.path, IDS.prefix, 1);
+  if (isItem(IDS, first))
+    throw new Failure(`${store.path} is a DelayQueue or an IdQueue, whose items are no jobs. List them with ls.`);
 }
 
 async function list({ options, output, item, note }: Run, store: QueueStore): Promise<object> {
@@ -117,15 +129,14 @@ async function list({ options, output, item, note }: Run, store: QueueStore): Pr
   return { isPaused, count, next };
 }
 
-async function get({ line, output }: Run, store: QueueStore, id: string): Promise<object> {
-  const found = await findJob(store, id);
-  const job = found && infoOf(store, found, store.nowMs());
-  const znode = job && (await store.get(job.path));
-  if (job === undefined || znode === undefined) throw new Failure(REFUSAL_TEXTS.missing, { code: "NO_NODE" });
-  const data = dataJson(znode.data);
+async function get({ line, note, output }: Run, store: QueueStore, id: string): Promise<object> {
+  const { job, data: bytes } = (await getJob(store, id)) ?? {};
+  if (job === undefined) throw new Failure(REFUSAL_TEXTS.missing, { code: "NO_NODE" });
+  const data = bytes && dataJson(bytes);
   const { lastError, ...fields } = job;
   for (const [name, value] of Object.entries(fields)) line(output.part(fieldText(name, value, " = ")));
-  line(output.part(`data = ${typeof data === "string" ? data : JSON.stringify(data)}`));
+  if (data === undefined) note("The job's data cannot be read.");
+  else line(output.part(`data = ${typeof data === "string" ? data : JSON.stringify(data)}`));
   if (lastError !== undefined) line(`lastError = ${lastError}`);
   return { job: { ...job, data } };
 }
@@ -141,7 +152,7 @@ function changing(change: typeof retryJob, done: string): Verb["run"] {
   return async ({ options, line }, store, id) => {
     const found = await findJob(store, id);
     const job = found && infoOf(store, found, store.nowMs());
-    const outcome = job === undefined ? "missing" : await change(store, job.path, options.has("force"));
+    const outcome = job === undefined ? "missing" : await change(store, job, options.has("force"));
     if (outcome !== "done") {
       const remedy = outcome === "active" ? " Add --force to interrupt it." : "";
       throw new Failure(`${REFUSAL_TEXTS[outcome]}${remedy}`, { code: outcome === "missing" ? "NO_NODE" : "FAILED" });
@@ -155,7 +166,9 @@ function rowOf(job: JobInfo): string {
   const names = ["attempts", "worker", "startedMs", "dueMs", "tickMs", "failedMs"] as const;
   const fields = names.flatMap((name) => (job[name] === undefined ? [] : fieldText(name, job[name], "=")));
   const error = job.lastError === undefined ? [] : [`lastError=${JSON.stringify(job.lastError.split("\n", 1)[0])}`];
-  return [job.state.padEnd(8), job.id, ...fields, ...error].join("  ");
+  // An id is any text, and must not begin a row of its own.
+  const id = /\p{Cc}/u.test(job.id) ? JSON.stringify(job.id) : job.id;
+  return [job.state.padEnd(8), id, ...fields, ...error].join("  ");
 }
 
 /** Times are printed in UTC, under their names without the unit. */
