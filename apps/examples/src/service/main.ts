@@ -13,3 +13,6 @@ With --secrets it connects with TLS and a password, and protects its znodes.`,
     await runService({ ...context, name, secrets: args.text("secrets") });
   },
 });
+
+// A handler that has ignored its signal would keep the process alive, and go on beside the next run of its job.
+process.stdout.write("", () => process.exit());

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { connect } from "@rookery/client";
+import { JobQueue } from "@rookery/recipes";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect, it } from "vitest";
@@ -19,6 +20,13 @@ const STATES: Readonly<Record<string, (server: TestServer) => Promise<unknown> |
   },
   "while the network is silent": (server) => server.pause(),
 };
+
+/** Loaded into a process, this makes each sleep of a minute ignore its signal, and never end. */
+const HANGING = `import timers from "node:timers/promises";
+import { syncBuiltinESMExports } from "node:module";
+const sleep = timers.setTimeout;
+timers.setTimeout = (ms, ...rest) => (ms === 60000 ? sleep(2 ** 30) : sleep(ms, ...rest));
+syncBuiltinESMExports();`;
 
 describe("the example service", () => {
   const programs = usePrograms("service");
@@ -60,6 +68,22 @@ describe("the example service", () => {
       await STATES[state]?.(server);
       const { code, problems } = await endOf(program);
       expect({ code, problems }).toEqual({ code: 0, problems: "" });
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    "the service example puts a job back and exits although its handler ignores its signal",
+    async () => {
+      await using server = await startTestServer();
+      await using zk = await connect(server.connectString);
+      await zk.create("/examples/service/config/jobMs", "60000", { parents: true });
+      programs.env.NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent(HANGING)}`;
+      const program = programs.start(server.connectString, "anna");
+      await program.waitForLine("anna works on job 1");
+      expect(await endOf(program)).toMatchObject({ code: 0, problems: "" });
+      const job = await new JobQueue(zk, "/examples/service/jobs").get("report-1");
+      expect(job).toMatchObject({ state: "waiting", attempts: 0, crashes: 0 });
     },
     TIMEOUT_MS,
   );

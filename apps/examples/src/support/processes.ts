@@ -36,6 +36,8 @@ export interface Ended {
 export interface Programs {
   /** A temporary directory for the files of one test. */
   readonly directory: string;
+  /** Environment variables for the programs that this test starts from now on. */
+  readonly env: Record<string, string>;
   start(connectString: string, ...args: readonly string[]): StartedProgram;
 }
 
@@ -43,6 +45,7 @@ export interface Programs {
 export function usePrograms(name: string): Programs {
   let program = "";
   let directory = "";
+  let env: Record<string, string> = {};
   let children: Process[] = [];
 
   beforeAll(async () => {
@@ -51,6 +54,7 @@ export function usePrograms(name: string): Programs {
 
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "rookery-examples-"));
+    env = {};
     children = [];
   });
 
@@ -63,8 +67,14 @@ export function usePrograms(name: string): Programs {
     get directory() {
       return directory;
     },
+    get env() {
+      return env;
+    },
     start(connectString, ...args) {
-      const child = start([process.execPath, program, ...args], { cwd: directory, env: { ROOKERY: connectString } });
+      const child = start([process.execPath, program, ...args], {
+        cwd: directory,
+        env: { ...env, ROOKERY: connectString },
+      });
       children.push(child);
       onTestFailed(() => console.error(`${name} ${args.join(" ")} said:\n${child.output}`));
       const ended = child.ended.then(({ code, stdout, stderr }) => ({ code, output: stdout, problems: stderr }));
