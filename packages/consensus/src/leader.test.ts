@@ -206,9 +206,21 @@ describe("synchronization (§7.2)", () => {
     return first && { prev: first.message.prev.index, entries: first.message.entries.map(({ index }) => index) };
   }
 
+  /** The first two entries of that leader. */
+  function ownLog(): Entry[] {
+    const lone = new Lone({ sid: 3, log: [] });
+    lone.lead([1]);
+    propose(lone, "a");
+    return [1, 2].map((index) => lone.core.entry(index) as Entry);
+  }
+
   it("DIFF: what is missing is sent from the match point on", () => {
     expect(firstTo([])).toEqual({ prev: 0, entries: [1, 2, 3, 4] });
-    expect(firstTo(history({ epoch: 1, leader: 3, writes: 1 }))).toEqual({ prev: 2, entries: [3, 4] });
+    expect(firstTo(ownLog())).toEqual({ prev: 2, entries: [3, 4] });
+  });
+
+  it("a log with other entries in the same epoch matches only up to its start", () => {
+    expect(firstTo(history({ epoch: 1, leader: 3, writes: 1 }))).toEqual({ prev: 1, entries: [2, 3, 4] });
   });
 
   it("TRUNC: a follower's entries of another epoch are overwritten", () => {
@@ -470,7 +482,7 @@ describe("commitment", () => {
     propose(lone, "a", "b");
     lone.persist();
     lone.sent = [];
-    const theirs = history({ epoch: 1, leader: 3, writes: 1 });
+    const theirs = [1, 2].map((index) => lone.core.entry(index) as Entry);
     const reject = { last: theirs.at(-1) as Entry, epochs: rowsOf(theirs) };
     lone.hear(1, ack(1, 1, 1, { reject }));
     expect(lone.taken("append").find(({ to }) => to === 1)?.message).toMatchObject({ prev: { index: 2 } });

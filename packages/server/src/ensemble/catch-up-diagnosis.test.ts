@@ -10,6 +10,6 @@ describe("a server that receives a snapshot", () => {
 
   it("doubts its route to the leader only until the first bytes arrive", () => {
     expect(why(0)).toMatch(/If nothing arrives, check that this server's line for server 4 has/);
-    expect(why(1)).toMatch(/takes 5\.0 MB on disk\.$/);
+    expect(why(1)).toMatch(/takes 4\.8 MiB on disk\.$/);
   });
 });

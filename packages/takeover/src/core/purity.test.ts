@@ -11,6 +11,7 @@ const PURE_IMPORTS = [
   "@rookery/backup/internal firstEpoch",
   "@rookery/client isCoordinationError",
   "@rookery/consensus/internal quorumSystemOf",
+  "@rookery/protocol/internal/size-text sizeText",
 ];
 
 const IMPURE_NAMES = new Set([

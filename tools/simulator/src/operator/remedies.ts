@@ -70,7 +70,8 @@ export function* followRemedies(world: Machines): Story {
     const done =
       performed(best.filter(isAlignment)) ||
       performed(advice.filter((one) => !isAlignment(one))) ||
-      performed(advice.filter(isAlignment));
+      performed(advice.filter(isAlignment)) ||
+      connectRejected(world);
     world.counts.remedies += done;
     idleRounds = done > 0 ? 0 : idleRounds + 1;
     const recoveries = advice.flatMap(({ remedy }) => (remedy.action === "recover" ? [remedy] : []));
@@ -95,6 +96,18 @@ function isHealthy(world: Machines): boolean {
       member !== undefined && hasData(member) && !leader.replication.core.lostDisks.some((lost) => lost.sid === sid)
     );
   });
+}
+
+/**
+ * With TLS, a server tells a caller without a line nothing of its ensemble. The leader then only logs PEER_REJECTED,
+ * which asks for that line. Returns how many members got it.
+ */
+function connectRejected(world: Machines): number {
+  const { leader, leading } = world;
+  if (leader === undefined || leading === undefined || !world.hasTls) return 0;
+  const others = (leader.membership.ensemble?.members ?? []).map(({ sid, id = sid }) => world.withId(id));
+  const rejecting = others.filter(({ file }) => !file.ids.includes(leading.id));
+  return rejecting.filter((other) => connect(world, leading, other)).length;
 }
 
 /** The end of a log may move while the advice stays the same. */
