@@ -77,6 +77,26 @@ describe("a function as sasl", () => {
     expect((await zk.exists("/mine"))?.ephemeralOwner).toBe(sessionId);
   });
 
+  it.each<[string, () => Promise<typeof STALE>, string]>([
+    ["gives a password that is refused", async () => STALE, 'refuses user "bob"'],
+    ["throws", () => Promise.reject(new Error("the vault is sealed")), "the vault is sealed"],
+  ])("a client without onConnectError warns once per outage if its function %s", async (_, wrong, text) => {
+    using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    await using server = await startTestServer({ sasl });
+    const valid = async () => ({ user: "bob", password: "bobsecret" });
+    const read = vi.fn(valid);
+    await using zk = await connect(server.connectString, { sasl: read });
+    for (const outages of [1, 2]) {
+      read.mockClear().mockImplementation(wrong);
+      await server.dropConnections();
+      await expect.poll(() => read.mock.calls.length).toBeGreaterThan(2);
+      read.mockImplementation(valid);
+      await zk.sync();
+      const warning = [expect.stringContaining(text), expect.objectContaining({ code: "ROOKERY_CANNOT_AUTHENTICATE" })];
+      expect(warn.mock.calls).toEqual(Array(outages).fill(warning));
+    }
+  });
+
   it("a function that never returns is called again", async () => {
     await using started = await start({ connectTimeoutMs: 50 });
     const { zk, secret, valid, errors } = started;

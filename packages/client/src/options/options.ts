@@ -54,8 +54,9 @@ export interface ConnectOptions {
    * session opens only if the server accepts the credentials. While the KDC is unreachable, the client keeps trying.
    *
    * A function is called for each connection, so that a rotated password is used. If a server refuses its result,
-   * `connect` fails with `AUTH_FAILED`. Any later refusal is a failed attempt: it goes to `onConnectError`, and the
-   * client calls the function again. A refusal of fixed credentials ends the client, in the state `auth-failed`.
+   * `connect` fails with `AUTH_FAILED`. Any later refusal is a failed attempt: it goes to `onConnectError`, or else
+   * into a process warning, and the client calls the function again. A refusal of fixed credentials ends the client, in
+   * the state `auth-failed`.
    */
   readonly sasl?: SaslCredentials | (() => SaslCredentials | Promise<SaslCredentials>) | undefined;
   /** TLS options of `node:tls`. A function is called for each connection, so that renewed certificates are used. */

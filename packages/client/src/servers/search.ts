@@ -75,6 +75,8 @@ export class Search {
   /** The attempt whose server has granted the session, while it authenticates and is not overdue. */
   private authenticating: { readonly connection: Connection; readonly over: Promise<void>; end(): void } | undefined;
   private isFallingBack = false;
+  /** Whether the process has been warned of the credentials since the last connection. */
+  private isWarned = false;
   /** The functions that end the current pauses early. */
   private readonly pauses = new Set<() => void>();
   private lastErrors: readonly Error[] = [];
@@ -154,9 +156,21 @@ export class Search {
   /** Called when the handshake with this server has succeeded. A session has one connection, so other attempts end. */
   found(connection: Connection): void {
     this.endAllBut(connection);
+    this.isWarned = false;
     this.lastServer = connection.name;
     this.preferredServer = "";
     this.wake();
+  }
+
+  /**
+   * Called when an attempt has failed for its credentials, and the search goes on. That looks like an outage, but may
+   * never end by itself. So it is reported once even if nobody listens.
+   */
+  lacksCredentials(error: unknown): void {
+    if (this.isWarned || this.options.onConnectError !== undefined || !this.host.needsServer) return;
+    this.isWarned = true;
+    const text = `The client cannot authenticate, and tries again: ${Object(error).message ?? String(error)}`;
+    process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_CANNOT_AUTHENTICATE" });
   }
 
   /** Called when the connection has broken. */
@@ -330,9 +344,12 @@ export class Search {
   private inTime<T>(option: string, result: T | Promise<T>): T | Promise<T> {
     if (!(result instanceof Promise)) return result;
     const ms = this.options.connectTimeoutMs;
-    return new Promise((resolve, reject) => {
+    return new Promise<T>((resolve, reject) => {
       const timer = this.environment.after(ms, () => reject(new Error(`${option} gave no result within ${ms} ms`)));
       result.then(resolve, reject).finally(() => timer.stop());
+    }).catch((error: unknown) => {
+      this.lacksCredentials(error);
+      throw error;
     });
   }
 
