@@ -117,6 +117,44 @@ it("the update of an instance that another process has replaced holds up no quer
   expect(await discovery.query("mail")).toMatchObject([{ port: 3 }]);
 });
 
+it("an append to a log comes after an earlier fence and before a later one", async () => {
+  const log = new recipes.Log(writer, `/${++paths}`, text);
+  await log.append("first");
+  const calls = [
+    log.append("before"),
+    log.fence({ token: 5n }),
+    log.append("behind"),
+    log.append("owner", { lease: { token: 5n } }),
+  ];
+  expect(await Promise.allSettled(calls)).toMatchObject([
+    { value: 1 },
+    { status: "fulfilled" },
+    { reason: expect.any(recipes.LogFencedError) },
+    { value: 2 },
+  ]);
+});
+
+it("an append to a log stays behind a fence if the calls between them are aborted", async () => {
+  const log = new recipes.Log(writer, `/${++paths}`, text);
+  await log.append("first");
+  const stop = new AbortController();
+  const calls = [log.fence({ token: 5n }), log.truncateBefore(1, stop), log.append("a", stop), log.append("b")];
+  stop.abort();
+  const aborted = { reason: { code: "ABORTED", outcome: "not-applied" } };
+  const fenced = { reason: expect.any(recipes.LogFencedError) };
+  expect(await Promise.allSettled(calls)).toMatchObject([{ status: "fulfilled" }, aborted, aborted, fenced]);
+});
+
+it("an append to a log waits for an earlier truncation, but not for the deletion of its entries", async () => {
+  const log = new recipes.Log(writer, `/${++paths}`, { ...text, segmentEntries: 1, retention: { entries: 100 } });
+  await log.appendAll([..."abcdefghij"]);
+  const early = await Promise.allSettled([log.truncateBefore(11), log.append("k")]);
+  expect(early).toMatchObject([{ reason: { code: "BAD_ARGUMENTS" } }, { value: 10 }]);
+  const truncated = log.truncateBefore(11).then(() => "truncated");
+  expect(await Promise.race([truncated, log.append("l")])).toBe(11);
+  await truncated;
+});
+
 it("a log refuses to read without a sync", async () => {
   const log = new recipes.Log(writer, `/${++paths}`);
   const options = (sync: boolean) => ({ sync }) as object;

@@ -102,6 +102,11 @@ export class Appender {
     await undefined;
     try {
       for (let first = this.queue[0]; first !== undefined; first = this.queue[0]) {
+        if (first.after !== undefined) {
+          await first.after;
+          // Its caller may have given up meanwhile.
+          if (this.queue[0] !== first) continue;
+        }
         await first.inContext(() => this.appendGroup(this.takeGroup()));
       }
     } finally {
@@ -111,7 +116,7 @@ export class Appender {
 
   /**
    * Takes the first waiting append, and those behind it that may go in the same request: with the same token, without a
-   * sequence, and not too many bytes.
+   * sequence, with no change of the log between them, and not too many bytes.
    */
   private takeGroup(): Pending[] {
     const [first, ...others] = this.queue as [Pending, ...Pending[]];
@@ -120,7 +125,8 @@ export class Appender {
     for (const next of others) {
       bytes += next.bytes;
       const isBatchable = next.token === first.token && this.options.writer === undefined;
-      if (!isBatchable || bytes > Math.min(GROUP_BYTES_MAX, this.options.appendBytesMax)) break;
+      const isBehindChange = next.after !== undefined && next.after !== first.after;
+      if (!isBatchable || isBehindChange || bytes > Math.min(GROUP_BYTES_MAX, this.options.appendBytesMax)) break;
       members.push(next);
     }
     this.queue.splice(0, members.length);
@@ -275,6 +281,8 @@ export interface Append {
   readonly bytes: number;
   readonly token: Zxid | undefined;
   readonly sequence: number | undefined;
+  /** The end of earlier changes of the log, which it must not overtake. Never rejects. */
+  readonly after: Promise<unknown> | undefined;
 }
 
 interface Pending extends Append {

@@ -33,6 +33,7 @@ import { Bell } from "../support/auto-reset-event.ts";
 import { retryTransient, unwatch, upToDate } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { encodeWith, jsonCodec } from "../support/codec.ts";
+import { Deferred } from "../support/deferred.ts";
 import { exactText, parseExact } from "../support/json.ts";
 import { warn } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
@@ -84,7 +85,7 @@ const OPERATION_BYTES = 100;
  * for await (const entry of log.tail("first", { signal })) apply(entry.value);
  * ```
  *
- * - Appends of one object take effect in the order of the calls. They wait while there is no connection, and go on in
+ * - Writes of one object take effect in the order of the calls. They wait while there is no connection, and go on in
  *   another session. Nothing here is ephemeral, so neither suspension nor expiry loses or repeats an entry.
  * - Writers compete without locks: the slower one tries again. Under contention an append may take many tries. A single
  *   writer with a lease has no competition.
@@ -103,6 +104,8 @@ export class Log<T = unknown> {
   private readonly truncator: Truncator;
   /** Resolves when all writes so far have ended. */
   private written: Promise<unknown> = Promise.resolve();
+  /** Resolves when all changes of the fence and the bounds so far have ended. Undefined if they have. */
+  private changed: Promise<unknown> | undefined;
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
   constructor(client: Client, path: string, options: LogOptions<T> = {}) {
@@ -178,7 +181,11 @@ export class Log<T = unknown> {
         { timeoutMs, signal: given.signal },
         (signal) =>
           asOneCall(
-            () => this.appender.enqueue({ id, payloads, bytes, token: lease?.token, sequence }, signal),
+            () =>
+              this.appender.enqueue(
+                { id, payloads, bytes, token: lease?.token, sequence, after: this.changed },
+                signal,
+              ),
             "write",
           ),
       );
@@ -223,12 +230,14 @@ export class Log<T = unknown> {
    */
   async truncateBefore(position: number, options: WaitOptions = {}): Promise<number> {
     if (!isCount(position)) throw badArgument(`The position is ${String(position)}: it must be an integer from 0.`);
-    return this.changeInOrder("truncating", options, (signal) => this.truncator.truncate(() => position, signal));
+    return this.changeInOrder("truncating", options, (signal, onChanged) =>
+      this.truncator.truncate(() => position, signal, onChanged),
+    );
   }
 
   /** Truncates the log by the option `retention`, now. Resolves with the first position after that. */
   async applyRetention(options: WaitOptions = {}): Promise<number> {
-    return this.changeInOrder("truncating", options, (signal) => this.truncator.retain(signal));
+    return this.changeInOrder("truncating", options, (signal, onChanged) => this.truncator.retain(signal, onChanged));
   }
 
   // ── Reading ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -296,7 +305,8 @@ export class Log<T = unknown> {
             this.reader.readFrom(start, readAhead, head, signal),
           );
           for (const entry of page) {
-            options.signal?.throwIfAborted();
+            // The next wait reports the abort.
+            if (options.signal?.aborted === true) break;
             at = entry.position + 1;
             yield entry;
           }
@@ -317,15 +327,25 @@ export class Log<T = unknown> {
     return write;
   }
 
-  /** Changes the log's bounds or its fence, after this object's earlier writes. */
+  /**
+   * Changes the log's bounds or its fence, after this object's earlier writes and before its later calls. Those need not
+   * wait for what `change` does after `onChanged`, such as deleting entries.
+   */
   private changeInOrder<R>(
     verb: string,
     options: WaitOptions,
-    change: (signal: AbortSignal) => Promise<R>,
+    change: (signal: AbortSignal, onChanged: () => void) => Promise<R>,
   ): Promise<R> {
     const { written } = this;
-    const act = (signal: AbortSignal) => abortable(written, signal).then(() => change(signal));
-    return this.asEarlier(limit(about(this.client, verb, this.path), options, act));
+    const early = new Deferred<void>();
+    const act = (signal: AbortSignal) => abortable(written, signal).then(() => change(signal, () => early.resolve()));
+    const changing = limit(about(this.client, verb, this.path), options, act);
+    this.asEarlier(Promise.race([early.promise, changing]));
+    const changed = this.written.then(() => {
+      if (this.changed === changed) this.changed = undefined;
+    });
+    this.changed = changed;
+    return changing;
   }
 
   /** Reads the current state, after this object's earlier writes. */

@@ -31,13 +31,15 @@ export class Truncator {
     return this.layout.path;
   }
 
-  async truncate(before: (head: Head) => number, signal: AbortSignal): Promise<number> {
+  /** @param onChanged - Called when the entries are truncated, before their znodes are deleted. */
+  async truncate(before: (head: Head) => number, signal: AbortSignal, onChanged?: () => void): Promise<number> {
     const head = await this.heads.change(signal, (head) => {
       const first = before(head);
       if (first > head.next) throw badArgument(`The position is ${first}, and the log ends before ${head.next}.`);
       return first <= head.first ? undefined : { ...head, first };
     });
     noteWrite(signal);
+    onChanged?.();
     await this.sweep(head, signal);
     return head.first;
   }
@@ -100,7 +102,7 @@ export class Truncator {
     }
   }
 
-  async retain(signal: AbortSignal): Promise<number> {
+  async retain(signal: AbortSignal, onChanged?: () => void): Promise<number> {
     const { entries, ageMs } = this.retention ?? {};
     // A write that changes nothing returns the time on the leader's clock.
     const head =
@@ -123,6 +125,6 @@ export class Truncator {
         target = end;
       }
     }
-    return this.truncate(() => target, signal);
+    return this.truncate(() => target, signal, onChanged);
   }
 }

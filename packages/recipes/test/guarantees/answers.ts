@@ -150,6 +150,17 @@ const ROWS: Record<string, Row<unknown>> = {
       lastAppend: async (log) => (await log.lastAppend())?.sequence === 0,
     },
   }),
+  "Log fence": row({
+    open: (zk, path) => new recipes.Log(zk, path, text),
+    write: (log, limits) => log.fence({ token: 5n }, limits),
+    asks: {
+      append: (log) =>
+        log.append("a").then(
+          () => false,
+          (error) => error instanceof recipes.LogFencedError || Promise.reject(error),
+        ),
+    },
+  }),
   Mutex: row({
     open: (zk, path) => new recipes.Mutex(zk, path),
     write: (mutex) => mutex.acquire(),
