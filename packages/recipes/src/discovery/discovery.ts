@@ -211,7 +211,8 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
     const path = this.pathOf(name, id);
     const { client, registered } = this;
     const isQueued = isRunning(client, this.path);
-    const staysWithoutSession = (registered.get(path)?.instance.serviceType ?? "DYNAMIC") !== "DYNAMIC";
+    // The instance may be of any type if its `register` still waits.
+    const staysWithoutSession = registered.get(path)?.instance.serviceType !== "DYNAMIC";
     const removed = removeInOrder(client, this.path, async () => {
       const entry = registered.get(path);
       registered.delete(path);
