@@ -147,6 +147,8 @@ export class SharedValue<T> implements AsyncDisposable {
 
   /**
    * The value as it is now, and then each change. Ends when this is closed or the signal is aborted.
+   *
+   * @throws CoordinationError `ABORTED` if the signal has timed out.
    */
   async *changes(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Versioned<T>, void, undefined> {
     checkOptions("changes", options, SIGNAL_RULES);
@@ -154,10 +156,10 @@ export class SharedValue<T> implements AsyncDisposable {
     const bell = new Bell();
     this.listeners.add(bell.ring);
     try {
-      for (let last: Stat | undefined; this.state !== "closed" && signal?.aborted !== true; ) {
+      for (let last: Stat | undefined; this.state !== "closed"; ) {
         bell.reset();
         const { current } = this;
-        if (this.seen?.stat.mzxid !== last?.mzxid) {
+        if (this.seen?.stat.mzxid !== last?.mzxid && signal?.aborted !== true) {
           last = this.seen?.stat;
           yield current;
         } else {

@@ -15,6 +15,7 @@ import { backgroundEmitter } from "../support/listeners.ts";
 import { type Hold, holdOf } from "../support/lock-lease.ts";
 import { problemsTo, throwLater, warn } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
+import { failureAtAbort } from "../support/stopping.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { Patience } from "../support/waiter-load-shedding.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
@@ -154,7 +155,7 @@ export class LeaderLatch implements AsyncDisposable {
    * already, the first value is its lease. A reader that is slow to ask gets only the newest value. The iterator ends
    * when the latch is closed or the signal is aborted, and throws any other error that ended the latch.
    *
-   * @throws CoordinationError `CLOSED` if the client is closed …
+   * @throws CoordinationError `ABORTED` if the signal has timed out; `CLOSED` if the client is closed …
    */
   async *changes(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Lease | undefined, void, undefined> {
     checkOptions("changes", options, SIGNAL_RULES);
@@ -170,6 +171,8 @@ export class LeaderLatch implements AsyncDisposable {
         return;
       } else await this.nextChange(signal);
     }
+    const failure = failureAtAbort(`following ${this.path}`, signal);
+    if (failure !== undefined) throw failure;
   }
 
   /**

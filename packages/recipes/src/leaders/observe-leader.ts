@@ -13,7 +13,7 @@ import { limit } from "../support/waiting.ts";
 import type { Participant } from "./participants.ts";
 
 export interface ObserveLeaderOptions {
-  /** Aborting it ends the iterator without an error. */
+  /** Aborting it ends the iterator without an error. After `AbortSignal.timeout`, it throws `ABORTED`. */
   readonly signal?: AbortSignal | undefined;
   /** Whether a leader is yielded again when it changes its `id` with `proclaim`. Its `token` stays. Default false. */
   readonly followData?: boolean | undefined;

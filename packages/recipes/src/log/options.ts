@@ -86,7 +86,7 @@ export interface ReadOptions extends WaitOptions {
 }
 
 export interface TailOptions {
-  /** Aborting it ends the iterator without an error. */
+  /** Aborting it ends the iterator without an error. After `AbortSignal.timeout`, it throws `ABORTED`. */
   readonly signal?: AbortSignal | undefined;
   /** How many entries are read at a time. An integer from 1 to 1000, default 64. */
   readonly readAhead?: number | undefined;

@@ -5,6 +5,7 @@
 import { checkOptions, type OptionRules, offAbort, onAbort } from "@rookery/client";
 import { POSITIVE_INTEGER, SIGNAL_RULES } from "./checks.ts";
 import { warn } from "./notify.ts";
+import { failureAtAbort } from "./stopping.ts";
 
 export interface ChangesOptions {
   /**
@@ -12,7 +13,7 @@ export interface ChangesOptions {
    * integer, default 1024.
    */
   readonly bufferMax?: number | undefined;
-  /** Aborting it ends the iterator without an error. */
+  /** Aborting it ends the iterator without an error. After `AbortSignal.timeout`, it throws `ABORTED`. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -107,7 +108,7 @@ export class Changes<T> implements AsyncIterableIterator<T | ResyncChange>, Asyn
   private readonly abort = () => {
     this.buffer = [];
     this.head = 0;
-    this.finish();
+    this.finish(failureAtAbort("following the changes", this.signal));
   };
 
   /** An error is thrown once. After that, the iterator has ended. */

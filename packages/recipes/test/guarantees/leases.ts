@@ -28,6 +28,8 @@ type Lease = Parameters<Work>[0];
 
 interface Row {
   readonly hold: Holder;
+  /** Whom the holder excludes. Default: another of its kind. */
+  readonly rival?: Holder;
   /** Creates what is to be held. */
   seed?(zk: Client): Promise<unknown>;
 }
@@ -41,6 +43,10 @@ const ROWS: Record<string, Row> = {
   MultiLock: { hold: HOLDERS.MultiLock },
   Mutex: { hold: HOLDERS.Mutex },
   ReadWriteLock: { hold: HOLDERS.writer },
+  "ReadWriteLock read": {
+    hold: (zk, path, work, limits) => new recipes.ReadWriteLock(zk, path).read.withLock(work, limits),
+    rival: HOLDERS.writer,
+  },
   Semaphore: { hold: HOLDERS.Semaphore },
   SetPartitioner: { hold: HOLDERS.share },
   ...queueRows<Row>("consume", (open) => ({
@@ -63,7 +69,7 @@ const exempt = {
 };
 
 /** The work of these is the body of a call, which must not report success. The others only yield their leases. */
-const WITH_RESULT = [...LOCKS, "LeaderSelector"];
+const WITH_RESULT = [...LOCKS, "LeaderSelector", "ReadWriteLock read"];
 
 /** A request for a fault to strike at. It ends when the client has a session again. */
 function roundTrip(zk: Client): Promise<void> {
@@ -71,7 +77,7 @@ function roundTrip(zk: Client): Promise<void> {
 }
 
 /** Works until `finish` is called. `ended` has the error of the recipe's call, if there is one. */
-function start({ hold }: Row, zk: Client, onGrant = () => {}) {
+function start(hold: Holder, zk: Client, onGrant = () => {}) {
   const granted = new Deferred<Lease>();
   const finished = new Deferred<void>();
   const work: Work = (lease) => {
@@ -84,6 +90,7 @@ function start({ hold }: Row, zk: Client, onGrant = () => {}) {
 }
 
 function oneLease(row: Row, name: string): Case {
+  const { rival = row.hold } = row;
   return caseOf({
     async prepare({ observer }) {
       await row.seed?.(observer);
@@ -92,7 +99,7 @@ function oneLease(row: Row, name: string): Case {
     act({ client, observer, limits }, seen) {
       const work: Work = async (lease) => {
         seen.lease = lease;
-        seen.next = start(row, observer, () => {
+        seen.next = start(rival, observer, () => {
           seen.wasUnaware = seen.wasLost === undefined && !lease.signal.aborted;
         });
         await roundTrip(client);
@@ -102,7 +109,9 @@ function oneLease(row: Row, name: string): Case {
     },
     async check(run, { told, prepared: seen }) {
       expectInterrupted(run, told);
-      const next = seen.next ?? start(row, run.observer);
+      // A queue's `consume` runs until it is stopped. Any other call must not report work that it has not done.
+      if (told.status === "fulfilled" && row.seed === undefined) expect(seen.lease).toBeDefined();
+      const next = seen.next ?? start(rival, run.observer);
       expect((await next.granted).token).toBeGreaterThan(seen.lease?.token ?? 0n);
       next.finish();
       expect(await next.ended).toBeUndefined();
@@ -123,9 +132,9 @@ function endings(row: Row, name: string): NonNullable<Cell["checks"]> {
   async function open({ client }: Bench) {
     const [zk, other] = await Promise.all([client(), client()]);
     await row.seed?.(other);
-    const first = start(row, zk);
+    const first = start(row.hold, zk);
     const lease = await first.granted;
-    return { zk, first, lease, next: start(row, other) };
+    return { zk, first, lease, next: start(row.rival ?? row.hold, other) };
   }
   type Fault = (bench: Bench, zk: Client) => Promise<unknown>;
 
@@ -195,7 +204,7 @@ function endings(row: Row, name: string): NonNullable<Cell["checks"]> {
 }
 
 /** Two callers of one client, as two requests of a service are. */
-function twoSections({ hold, seed }: Row): Case {
+function twoSections({ hold, rival = hold, seed }: Row): Case {
   return caseOf({
     prepare: async ({ observer }) => void (await seed?.(observer)),
     async act({ client, limits }) {
@@ -210,7 +219,7 @@ function twoSections({ hold, seed }: Row): Case {
         await roundTrip(client);
         inside.delete(lease);
       };
-      const calls = await Promise.allSettled([hold(client, PATH, work, limits), hold(client, PATH, work, limits)]);
+      const calls = await Promise.allSettled([hold(client, PATH, work, limits), rival(client, PATH, work, limits)]);
       return { calls, ...seen };
     },
     check(run, { told }) {
