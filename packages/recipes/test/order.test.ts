@@ -61,6 +61,14 @@ it.each<[string, (path: string) => Promise<unknown[]>, unknown]>([
     1,
   ],
   [
+    "Queue",
+    (path) => {
+      const queue = new recipes.Queue(writer, path, text);
+      return Promise.all([queue.offerAll(["a", "b", "c"]), queue.poll(), queue.take(), queue.peek()]);
+    },
+    "c",
+  ],
+  [
     "ServiceDiscovery",
     async (path) => {
       await using discovery = new recipes.ServiceDiscovery(writer, path);

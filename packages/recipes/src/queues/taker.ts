@@ -8,7 +8,7 @@ import { isCoordinationError, type Stat } from "@rookery/client";
 import type { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/calls.ts";
 import { watchedChildren } from "../support/children.ts";
-import { afterEarlierCalls, readInOrder } from "../support/run-serially.ts";
+import { readInOrder, runConcurrently } from "../support/run-serially.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { readState, type StoredState, statePath } from "./attempt-record.ts";
 import { Backlog, type Next } from "./backlog.ts";
@@ -69,11 +69,16 @@ export class Taker<T> {
   }
 
   /** @param bell - Rings when there may be an item, if none was taken. */
-  async take(bell: Bell | undefined, signal: AbortSignal): Promise<Taken<T>> {
+  take(bell: Bell | undefined, signal: AbortSignal): Promise<Taken<T>> {
     const { client, path } = this.host;
+    const take = () => this.takeNow(bell, signal);
+    return bell === undefined ? runConcurrently(client, path, signal, take) : take();
+  }
+
+  private async takeNow(bell: Bell | undefined, signal: AbortSignal): Promise<Taken<T>> {
+    const { client } = this.host;
     const list = () => this.list(bell, signal);
     try {
-      if (bell === undefined) await afterEarlierCalls(client, path, signal);
       if (bell === undefined && (await this.update(signal))) {
         const { item } = await this.takeFirst(signal);
         if (item !== undefined) return { item };

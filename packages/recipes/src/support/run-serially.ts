@@ -26,6 +26,9 @@ interface Line {
 /** The calls of each name, by session. Clients of different namespaces have the same session. */
 const lines = new WeakMap<Client["events"], Map<string, Line>>();
 
+/** The end of the writes that {@link runConcurrently} has begun, by session and name. */
+const concurrent = new WeakMap<Client["events"], Map<string, Promise<unknown>>>();
+
 /**
  * Runs `act` when all earlier calls with this name have ended. It is skipped if its caller gives up.
  *
@@ -99,8 +102,33 @@ export function readOnceInOrder<T>(
 
 /** Calls `act` when all earlier calls with this name have ended. Later calls do not wait for its end. */
 async function beginInOrder<T>(client: Client, name: string, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
-  const { answer } = await runSerially(client, name, signal, async () => ({ answer: act() }));
+  const writes = concurrent.get(client.events)?.get(`${client.chroot}${name}`);
+  const { answer } = await runSerially(client, name, signal, async () => {
+    if (writes !== undefined) await abortable(writes, signal);
+    return { answer: act() };
+  });
   return answer;
+}
+
+/**
+ * Runs a write when all earlier calls with this name have ended. Later reads wait for its end. Later writes do not, so
+ * many run side by side.
+ */
+export function runConcurrently<T>(
+  client: Client,
+  name: string,
+  signal: AbortSignal,
+  act: () => Promise<T>,
+): Promise<T> {
+  const all = concurrent.get(client.events) ?? new Map<string, Promise<unknown>>();
+  concurrent.set(client.events, all);
+  const key = `${client.chroot}${name}`;
+  const done = afterEarlierCalls(client, name, signal).then(act);
+  const end = Promise.allSettled([all.get(key), done]).then(() => {
+    if (all.get(key) === end) all.delete(key);
+  });
+  all.set(key, end);
+  return done;
 }
 
 /** Like {@link runSerially}, for a removal. It takes place even if its caller has stopped waiting. */
