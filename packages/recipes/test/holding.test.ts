@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, retry } from "@rookery/client";
+import { type Client, CoordinationError, retry } from "@rookery/client";
 import { expect, it } from "vitest";
 import * as recipes from "../src/index.ts";
 import { OPCODE, worldOfTest } from "./world.ts";
@@ -64,6 +64,42 @@ it("retry repeats a withLock whose work only read, and no selector that wrote", 
   await expect(retry(() => selector.run())).rejects.toMatchObject({ code: "CONNECTION_LOSS", outcome: "unknown" });
 });
 
+it.each<[string, (zk: Client) => Promise<AsyncDisposable>]>([
+  ["a group", async (zk) => new recipes.GroupMember(zk, "/it", "a")],
+  ["a partitioned set", async (zk) => new recipes.SetPartitioner(zk, "/it", ["a"])],
+  [
+    "an election",
+    async (zk) => {
+      const latch = new recipes.LeaderLatch(zk, "/it");
+      return latch.start().then(() => latch);
+    },
+  ],
+  [
+    "a party",
+    async (zk) => {
+      const party = new recipes.Party(zk, "/it", "a");
+      return party.join().then(() => party);
+    },
+  ],
+  [
+    "a service",
+    async (zk) => {
+      const discovery = new recipes.ServiceDiscovery(zk, "/it");
+      return discovery.register(recipes.serviceInstance({ name: "mail", address: "a" })).then(() => discovery);
+    },
+  ],
+])("retry does not join %s twice", async (_, join) => {
+  const zk = await (await worldOfTest()).client();
+  const members: AsyncDisposable[] = [];
+  const act = async () => {
+    members.push(await join(zk));
+    throw new CoordinationError("CONNECTION_LOSS", "a read was not answered");
+  };
+  await expect(retry(act, { retries: 1, pauseMs: 1 })).rejects.toMatchObject({ outcome: "unknown" });
+  expect(members).toHaveLength(1);
+  await members[0]?.[Symbol.asyncDispose]();
+});
+
 it("a holder names its host and pid, unless it has an id", async () => {
   const zk = await (await worldOfTest()).client();
   const { read } = new recipes.ReadWriteLock(zk, "/it");
@@ -77,7 +113,7 @@ it.each(["LeaderSelector", "SetPartitioner"])(
   async (name) => {
     const zk = await (await worldOfTest()).client();
     await using partitioner = new recipes.SetPartitioner(zk, "/set", ["a"], { settleMs: 1 });
-    const runWith = (cleanUp: () => Promise<unknown>) => {
+    const runWith = (cleanUp: () => Promise<unknown>, autoRequeue = false) => {
       const stop = new AbortController();
       const work = (signal: AbortSignal) => {
         stop.abort();
@@ -85,9 +121,9 @@ it.each(["LeaderSelector", "SetPartitioner"])(
       };
       return name === "SetPartitioner"
         ? partitioner.run((_, signal) => work(signal), stop)
-        : new recipes.LeaderSelector(zk, "/it", ({ signal }) => work(signal)).run(stop);
+        : new recipes.LeaderSelector(zk, "/it", ({ signal }) => work(signal), { autoRequeue }).run(stop);
     };
-    await runWith(() => zk.sync().then(() => zk.create("/cleaned")));
+    await runWith(() => zk.sync().then(() => zk.create("/cleaned")), true);
     expect(await zk.exists("/cleaned")).toBeDefined();
     await expect(runWith(() => Promise.reject(new Error("the clean-up failed")))).rejects.toThrow(
       "the clean-up failed",

@@ -28,7 +28,7 @@ import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { isEphemeral } from "../support/ephemeral-owner.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
-import { withBackgroundWrite, withUnknownOutcome } from "../support/multi-step-outcome.ts";
+import { noteBackgroundWrite, withBackgroundWrite, withUnknownOutcome } from "../support/multi-step-outcome.ts";
 import { notify, problemsTo } from "../support/notify.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
 import { Recovery } from "../support/recovery.ts";
@@ -166,6 +166,7 @@ export class PersistentNode implements AsyncDisposable {
     this.at = sequential ? undefined : path;
     this.events.setMaxListeners(0);
     client.events.on("state", this.onState);
+    noteBackgroundWrite();
     this.check();
   }
 
@@ -204,6 +205,7 @@ export class PersistentNode implements AsyncDisposable {
     this.wanted++;
     const done = new Deferred<void>();
     this.writers.push({ wanted: this.wanted, done });
+    noteBackgroundWrite();
     this.check();
     return withBackgroundWrite(within(about(this.client, "setting", this.path), options, done.promise));
   }

@@ -25,6 +25,7 @@ import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
+import { noteBackgroundWrite } from "../support/multi-step-outcome.ts";
 import { problemsTo } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { runUntilStopped } from "../support/stopping.ts";
@@ -180,6 +181,7 @@ export class SetPartitioner implements AsyncDisposable {
       this.membersChanged.ring();
     });
     client.events.on("state", this.onState);
+    noteBackgroundWrite();
     this.running = detached(() => this.live());
     // `close` gets the error of a refused clean-up.
     this.running.catch(() => {});

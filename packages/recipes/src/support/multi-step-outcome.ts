@@ -1,5 +1,5 @@
 /** The outcome of a call with several steps. The error of its last step says nothing about the earlier ones. */
-import { CoordinationError, isCoordinationError } from "@rookery/client";
+import { asOneCall, CoordinationError, isCoordinationError } from "@rookery/client";
 
 /** The calls that may have written, by the signal that `limit` gave them. */
 const written = new WeakSet<AbortSignal>();
@@ -10,6 +10,11 @@ const written = new WeakSet<AbortSignal>();
  */
 export function noteWrite(signal: AbortSignal | undefined): void {
   if (signal !== undefined) written.add(signal);
+}
+
+/** Reports to `retry` that its try has begun background work that writes, whose requests belong to no caller. */
+export function noteBackgroundWrite(): void {
+  void asOneCall(async () => {}, "write");
 }
 
 /** The error with which the call of this signal fails. */
