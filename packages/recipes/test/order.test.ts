@@ -1,6 +1,6 @@
 /** Several writes of one recipe that are not awaited take effect in their order. */
 import { once } from "node:events";
-import type { Client } from "@rookery/client";
+import type { Client, Zxid } from "@rookery/client";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import * as recipes from "../src/index.ts";
 import { startWorld, type World } from "./world.ts";
@@ -130,9 +130,9 @@ it("an append to a log comes after an earlier fence and before a later one", asy
   await log.append("first");
   const calls = [
     log.append("before"),
-    log.fence({ token: 5n }),
+    log.fence({ token: 5n as Zxid }),
     log.append("behind"),
-    log.append("owner", { lease: { token: 5n } }),
+    log.append("owner", { lease: { token: 5n as Zxid } }),
   ];
   expect(await Promise.allSettled(calls)).toMatchObject([
     { value: 1 },
@@ -146,7 +146,7 @@ it("an append to a log stays behind a fence if the calls between them are aborte
   const log = new recipes.Log(writer, `/${++paths}`, text);
   await log.append("first");
   const stop = new AbortController();
-  const calls = [log.fence({ token: 5n }), log.truncateBefore(1, stop), log.append("a", stop), log.append("b")];
+  const calls = [log.fence({ token: 5n as Zxid }), log.truncateBefore(1, stop), log.append("a", stop), log.append("b")];
   stop.abort();
   const aborted = { reason: { code: "ABORTED", outcome: "not-applied" } };
   const fenced = { reason: expect.any(recipes.LogFencedError) };

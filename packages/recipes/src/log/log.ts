@@ -328,8 +328,8 @@ export class Log<T = unknown> {
   }
 
   /**
-   * Changes the log's bounds or its fence, after this object's earlier writes and before its later calls. Those need not
-   * wait for what `change` does after `onChanged`, such as deleting entries.
+   * Changes the log's bounds or its fence, after this object's earlier writes and before its later calls. Those need
+   * not wait for what `change` does after `onChanged`, such as deleting entries.
    */
   private changeInOrder<R>(
     verb: string,

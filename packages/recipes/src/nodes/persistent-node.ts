@@ -234,7 +234,10 @@ export class PersistentNode implements AsyncDisposable {
     return withBackgroundWrite(within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending));
   }
 
-  /** Resolves when the znode is as it should be, or cannot be for now: it is refused, or another has its path. @internal */
+  /**
+   * Resolves when the znode is as it should be, or cannot be for now: it is refused, or another has its path.
+   * @internal
+   */
   settled(): Promise<void> {
     if (this.running === undefined) return Promise.resolve();
     this.attempt ??= new Deferred();

@@ -102,7 +102,8 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  *   expire. After an expiry the member joins again by itself. A share may be empty.
  * - **A crash stops only the items that the crashed member holds**, until its session expires. A member does not wait
  *   for its whole share: after a second it works on the items that it has got, and gets a new share when more follow.
- *   It reports such a share as a `problem`. It keeps an item that has become another member's until that member asks for it.
+ *   It reports such a share as a `problem`. It keeps an item that has become another member's until that member
+ *   asks for it.
  * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a
  *   backoff.
  *

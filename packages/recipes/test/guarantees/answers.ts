@@ -1,6 +1,6 @@
 /** A recipe's answer shows every earlier write: that of another client, and that of a call which was not awaited. */
 import { setImmediate as nextIteration } from "node:timers/promises";
-import type { Client } from "@rookery/client";
+import type { Client, Zxid } from "@rookery/client";
 import { startTestGate } from "@rookery/server/testing";
 import { expect, vi } from "vitest";
 import * as recipes from "../../src/index.ts";
@@ -152,7 +152,7 @@ const ROWS: Record<string, Row<unknown>> = {
   }),
   "Log fence": row({
     open: (zk, path) => new recipes.Log(zk, path, text),
-    write: (log, limits) => log.fence({ token: 5n }, limits),
+    write: (log, limits) => log.fence({ token: 5n as Zxid }, limits),
     asks: {
       append: (log) =>
         log.append("a").then(
