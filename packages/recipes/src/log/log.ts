@@ -340,7 +340,7 @@ export class Log<T = unknown> {
     const early = new Deferred<void>();
     const act = (signal: AbortSignal) => abortable(written, signal).then(() => change(signal, () => early.resolve()));
     const changing = limit(about(this.client, verb, this.path), options, act);
-    this.asEarlier(Promise.race([early.promise, changing]));
+    void this.asEarlier(Promise.race([early.promise, changing]));
     const changed = this.written.then(() => {
       if (this.changed === changed) this.changed = undefined;
     });
