@@ -25,6 +25,7 @@ import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
+import { noteBackgroundWrite } from "../support/multi-step-outcome.ts";
 import { problemsTo } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { runUntilStopped } from "../support/stopping.ts";
@@ -101,7 +102,8 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  *   expire. After an expiry the member joins again by itself. A share may be empty.
  * - **A crash stops only the items that the crashed member holds**, until its session expires. A member does not wait
  *   for its whole share: after a second it works on the items that it has got, and gets a new share when more follow.
- *   It reports such a share as a `problem`. It keeps an item that has become another member's until that member asks for it.
+ *   It reports such a share as a `problem`. It keeps an item that has become another member's until that member
+ *   asks for it.
  * - **A server refuses a request**, as with a full disk: the member reports a `problem`, and tries again after a
  *   backoff.
  *
@@ -180,6 +182,7 @@ export class SetPartitioner implements AsyncDisposable {
       this.membersChanged.ring();
     });
     client.events.on("state", this.onState);
+    noteBackgroundWrite();
     this.running = detached(() => this.live());
     // `close` gets the error of a refused clean-up.
     this.running.catch(() => {});
