@@ -33,7 +33,7 @@ it("names an archive that the server cannot read, and passes the intact one besi
   await outputOf(["tar", "--sparse", "-cJf", archive, "1"], { cwd });
 
   const { status, stdout } = await compat("--releases", releases, "data/stopped", "data/killed");
-  expect(stdout).toMatch(/^FAIL data\/ed334a1\/stopped .*\n.* ended with 1 .*\n.*\n +1\/meta /m);
+  expect(stdout).toMatch(/^FAIL data\/ed334a1\/stopped .*\n.* ended with 1 .*\n(?: +\{.*\n)*.*\n +1\/meta /m);
   expect(stdout).toMatch(/^ok +data\/ed334a1\/killed/m);
   expect(stdout).toMatch(/Rerun: pnpm compat data\/ed334a1\/stopped\n$/);
   expect(status).toBe(1);

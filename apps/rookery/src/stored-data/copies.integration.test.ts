@@ -262,7 +262,7 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
     it("restore fails without --clone, also if the backup has every write so far", async () => {
       const work = testDirectory();
       await backUp(at(`${leader}`), join(work, "full.backup"));
-      const restoring = restored(join(work, "full.backup"), work, { intent: {}, sid: 3 });
+      const restoring = restored(join(work, "full.backup"), work, { intent: { replaces: true }, sid: 3 });
       await expectOutcome(restoring, work, /^Server 1, 2 is serving clients.*--clone/);
     });
 

@@ -48,9 +48,12 @@ class Upgrade {
     const change = { type: "format", format, fromMs: undefined } as const;
     base.turn.run(() => role.leading?.reserve("format", () => role.leading?.proposer.proposeOwn(change, 0)));
     world.touch();
-    yield* world.until("L9", `all have format ${format}`, SETTLE_MS, () =>
-      all.every((host) => this.formatOf(host) === format),
-    );
+    // A server may apply the change before its own disk has it. If it crashed then, it would refuse its old peers.
+    const hasStored = (host: number) => {
+      const log = world.member(host)?.base.engine.log;
+      return this.formatOf(host) === format && log?.durableIndex === log?.last.index;
+    };
+    yield* world.until("L9", `all have stored format ${format}`, SETTLE_MS, () => all.every(hasStored));
   }
 
   /** Restarts one server after the other, and waits for each. */
