@@ -26,7 +26,7 @@ import { pause } from "../support/auto-reset-event.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { expectedCodes, hasEnded, isInterruption, retryTransient } from "../support/calls.ts";
 import { POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
-import { pagedChildren } from "../support/children.ts";
+import { pagedListing } from "../support/children.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
@@ -530,7 +530,7 @@ export abstract class Cache implements AsyncDisposable {
   private async readChildren(path: string): Promise<readonly string[]> {
     const { signal } = this.closing;
     // The watch reports the children that come or go between two pages.
-    return this.retryOverloaded(() => pagedChildren(this.client, path, undefined, signal));
+    return this.retryOverloaded(async () => (await pagedListing(this.client, path, undefined, signal)).children);
   }
 
   /** Retries a call while the server is overloaded. After a broken connection, everything is read again anyway. */

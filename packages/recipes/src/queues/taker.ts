@@ -4,10 +4,10 @@
  * cheaper way to update them.
  */
 
-import { isCoordinationError, type Stat } from "@rookery/client";
+import { type ChildrenResult, isCoordinationError, type Stat } from "@rookery/client";
 import type { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/calls.ts";
-import { watchedChildren } from "../support/children.ts";
+import { watchedChildren, watchedListing } from "../support/children.ts";
 import { readInOrder, runConcurrently } from "../support/run-serially.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { readState, type StoredState, statePath } from "./attempt-record.ts";
@@ -31,6 +31,9 @@ interface Found {
   readonly version: number;
   readonly state: StoredState | undefined;
 }
+
+/** Makes `read` show every write that was complete before the call to which it belongs. */
+type Current = <R>(read: () => Promise<R>) => Promise<R>;
 
 /** How many reads may be spent to save one listing. */
 const READS_MAX = 64;
@@ -77,16 +80,21 @@ export class Taker<T> {
 
   private async takeNow(bell: Bell | undefined, signal: AbortSignal): Promise<Taken<T>> {
     const { client } = this.host;
-    const list = () => this.list(bell, signal);
+    // One sync makes all later reads of a call current. A caller that waits has had it, and its watch reports the rest.
+    let isSynced = bell !== undefined;
+    const current: Current = async (read) => {
+      const answer = await (isSynced ? read() : upToDate(client, signal, read));
+      isSynced = true;
+      return answer;
+    };
     try {
-      if (bell === undefined && (await this.update(signal))) {
+      if (bell === undefined && (await this.update(current, signal))) {
         const { item } = await this.takeFirst(signal);
         if (item !== undefined) return { item };
       }
       for (;;) {
         bell?.reset();
-        // A caller that waits has had a current listing before, and its watch reports the rest.
-        await (bell === undefined ? upToDate(client, signal, list) : list());
+        await current(() => this.list(bell, signal));
         const { flag } = this;
         const { hasLost, refusals, ...taken } = await this.takeFirst(signal);
         if (taken.item === undefined && !hasLost && refusals.length > 0) throw refusals[0];
@@ -113,10 +121,14 @@ export class Taker<T> {
 
   /** The names of the queue's children. With a bell, it rings at their next change. */
   async children(bell: Bell | undefined, signal: AbortSignal): Promise<readonly string[]> {
+    return (await this.listing(bell, signal))?.children ?? [];
+  }
+
+  private async listing(bell: Bell | undefined, signal: AbortSignal): Promise<ChildrenResult | undefined> {
     const { client, path } = this.host;
     for (;;) {
-      const found = await watchedChildren(client, path, bell?.ring, signal);
-      if (found !== undefined || bell === undefined) return found ?? [];
+      const found = await watchedListing(client, path, bell?.ring, signal);
+      if (found !== undefined || bell === undefined) return found;
       // A watch for children needs their parent.
       await ensureQueue(this.host, signal);
     }
@@ -146,10 +158,11 @@ export class Taker<T> {
       const outcome = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal, item, flag);
       const isDone = outcome === "done";
       // If the znode held several items, the rest of them is next.
-      if (rest.length > 0) this.items.add(found.name);
+      if (isDone && rest.length > 0) this.items.add(found.name);
       if (isDone && item !== undefined) return { item, hasLost, refusals };
       if (isDone) continue;
       hasLost = true;
+      if (outcome === "gone") continue;
       this.items.add(found.name);
       if (outcome === "queue-changed") return { item: undefined, hasLost, refusals };
       this.locked = new Set([...this.locked, found.name]);
@@ -166,11 +179,8 @@ export class Taker<T> {
   }
 
   private async list(bell: Bell | undefined, signal: AbortSignal): Promise<void> {
-    const [stat, children, locked] = await Promise.all([
-      this.stat(this.host.path, signal),
-      this.children(bell, signal),
-      this.locks(undefined, signal),
-    ]);
+    const [listing, locked] = await Promise.all([this.listing(bell, signal), this.locks(undefined, signal)]);
+    const { stat, children = [] } = listing ?? {};
     const flag = await readPauseFlag(this.host, stat, signal);
     if (flag.version !== this.flag.version) this.items.forgetBackoffs();
     this.flag = flag;
@@ -192,15 +202,13 @@ export class Taker<T> {
   }
 
   /** Brings the names up to date without a listing. Returns false if it cannot. */
-  private async update(signal: AbortSignal): Promise<boolean> {
+  private async update(current: Current, signal: AbortSignal): Promise<boolean> {
     const { known, prefixes, items } = this;
-    const { client, path, layout } = this.host;
+    const { path, layout } = this.host;
     if (known === undefined || items.size === 0) return false;
     // In a FIFO queue new items go to the end, so the cached names are still the first.
     if (layout.rank === undefined) return true;
-    const [stat, locked] = await upToDate(client, signal, () =>
-      Promise.all([this.stat(path, signal), this.locks(undefined, signal)]),
-    );
+    const [stat, locked] = await current(() => Promise.all([this.stat(path, signal), this.locks(undefined, signal)]));
     const from = creationsBelow(known);
     const to = stat && creationsBelow(stat);
     if (stat?.czxid !== known.czxid || from === undefined || to === undefined) return false;
@@ -249,7 +257,8 @@ export class Taker<T> {
   }
 
   /**
-   * Deletes an item, or replaces its data with `rest`. It is `lost` if another client holds its lock or took it first.
+   * Deletes an item, or replaces its data with `rest`. It is `gone` if another client has deleted it, and `lost` if
+   * one holds its lock or has changed it.
    *
    * @param taken - What the caller gets. It is lost unless the outcome is known, so the wait for that outlasts
    *   `signal`.
@@ -261,7 +270,7 @@ export class Taker<T> {
     signal: AbortSignal,
     taken?: Taken<T>["item"],
     flag?: PauseFlag,
-  ): Promise<"done" | "lost" | "queue-changed"> {
+  ): Promise<"done" | "gone" | "lost" | "queue-changed"> {
     const { host } = this;
     const { name, version, state } = found;
     const item = `${host.path}/${name}`;
@@ -281,6 +290,7 @@ export class Taker<T> {
       await commitOnce(host, write, signal, taken !== undefined);
       return "done";
     } catch (error) {
+      if (isConflict(error) && error.code === "NO_NODE" && error.path === item) return "gone";
       if (isConflict(error)) return error.path === host.path ? "queue-changed" : "lost";
       if (taken !== undefined && isCoordinationError(error) && error.outcome === "unknown")
         throw new ItemInDoubtError(item, taken.value, error);

@@ -2,7 +2,7 @@
  * Listings of znodes that may have very many children. They come in pages from Rookery, and in one reply from
  * ZooKeeper.
  */
-import { type Client, isCoordinationError, type WatchListener } from "@rookery/client";
+import { type ChildrenResult, type Client, isCoordinationError, type WatchListener } from "@rookery/client";
 import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
 
 const PAGE_SIZE = 4000;
@@ -16,26 +16,37 @@ export async function allChildren(client: Client, path: string, signal: AbortSig
  * Like {@link allChildren}, with a watch from the first page on. Undefined if there is no such znode: then no watch is
  * set.
  */
-export function watchedChildren(
+export async function watchedChildren(
   client: Client,
   path: string,
   watch: WatchListener | undefined,
   signal: AbortSignal,
 ): Promise<readonly string[] | undefined> {
-  return retryTransient(client, signal, () => ifExists(pagedChildren(client, path, watch, signal)));
+  return (await watchedListing(client, path, watch, signal))?.children;
+}
+
+/** Like {@link watchedChildren}, with the znode's Stat at the time of the first page. */
+export function watchedListing(
+  client: Client,
+  path: string,
+  watch: WatchListener | undefined,
+  signal: AbortSignal,
+): Promise<ChildrenResult | undefined> {
+  return retryTransient(client, signal, () => ifExists(pagedListing(client, path, watch, signal)));
 }
 
 /** One attempt to read all pages. */
-export async function pagedChildren(
+export async function pagedListing(
   client: Client,
   path: string,
   watch: WatchListener | undefined,
   signal: AbortSignal | undefined,
-): Promise<readonly string[]> {
-  const pages: (readonly string[])[] = [];
+): Promise<ChildrenResult> {
+  const pages: ChildrenResult[] = [];
   for await (const page of client.childPages(path, { watch, pageSize: PAGE_SIZE, signal, expectedCodes }))
-    pages.push(page.children);
-  return pages.flat();
+    pages.push(page);
+  const [first] = pages as [ChildrenResult];
+  return pages.length === 1 ? first : { stat: first.stat, children: pages.flatMap(({ children }) => children) };
 }
 
 /**
