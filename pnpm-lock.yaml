@@ -210,6 +210,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/node-zookeeper-client':
+        specifier: workspace:^
+        version: link:../../packages/node-zookeeper-client
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
@@ -219,7 +222,16 @@ importers:
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
+      node-zookeeper-client:
+        specifier: 'catalog:'
+        version: 1.1.3
     devDependencies:
+      '@rookery/server':
+        specifier: workspace:^
+        version: link:../../packages/server
+      '@rookery/shell':
+        specifier: workspace:^
+        version: link:../../packages/shell
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage

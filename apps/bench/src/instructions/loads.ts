@@ -50,11 +50,11 @@ function hotSet(reads: number): Traffic {
   return { setup: [[single(creation(prefix))], znodes], take };
 }
 
-function inserts(): Traffic {
-  const { levels, next } = trafficOf({ requests: "inserts", clients: 1, depth: 1 }, SHAPE.prefix);
+export function inserts(prefix = SHAPE.prefix): Traffic {
+  const { levels, next } = trafficOf({ requests: "inserts", clients: 1, depth: 1 }, prefix);
   const unanswered: ReturnType<typeof next>[] = [];
   return {
-    setup: [[creation(SHAPE.prefix)], ...levels].map((level) => level.map(single)),
+    setup: [[creation(prefix)], ...levels].map((level) => level.map(single)),
     take(count) {
       const multis = Array.from({ length: count }, () => next());
       unanswered.push(...multis);

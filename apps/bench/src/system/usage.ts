@@ -1,5 +1,6 @@
 /** The servers' CPU time and memory, from /proc. They are sampled, since a thread or a server may end at any time. */
 import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 
 /** Totals since the thread started. */
 export interface Scheduled {
@@ -51,6 +52,33 @@ export function cpuBetween(before: Threads, after: Threads): Cpu {
 export function scheduled(directory: string): Scheduled {
   const [runNs, waitNs] = readFileSync(`${directory}/schedstat`, "latin1").split(" ");
   return { runMs: Number(runNs) / 1e6, waitMs: Number(waitNs) / 1e6 };
+}
+
+/** A process that never rests is not waited for longer. */
+const IDLE_WAIT_MS = 2000;
+
+/** Resolves when no thread of these processes can run, except the JVM's compilers. That has no event, so it polls. */
+export async function untilIdle(pids: readonly number[]): Promise<void> {
+  const deadline = performance.now() + IDLE_WAIT_MS;
+  while (pids.some(isRunnable) && performance.now() < deadline) await sleep(1);
+}
+
+function isRunnable(pid: number): boolean {
+  return readdirSync(`/proc/${pid}/task`).some((id) => {
+    try {
+      const [, name = "", state] =
+        /^\d+ \((.*)\) (\w)/s.exec(readFileSync(`/proc/${pid}/task/${id}/stat`, "latin1")) ?? [];
+      return state === "R" && !COMPILER.test(name);
+    } catch {
+      return false; // The thread has just ended.
+    }
+  });
+}
+
+/** The CPU time of this process's children that have ended, in steps of 10 ms. */
+export function endedChildrenMs(): number {
+  const fields = readFileSync("/proc/self/stat", "latin1").split(") ").at(-1)?.split(" ") ?? [];
+  return 10 * (Number(fields[13]) + Number(fields[14]));
 }
 
 export class Usage {
