@@ -1,15 +1,16 @@
 /** The examples of lock-in-node.md, and the README's lock. */
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "@rookery/client";
-import { JobQueue, Locks, MultiLock, textCodec } from "@rookery/recipes";
+import { JobQueue, jsonCodec, Locks, MultiLock, textCodec } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
 import { type Process, start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished, vi } from "vitest";
 
 const page = readFileSync(new URL("../pages/lock-in-node.md", import.meta.url), "utf8");
 const examples = [...page.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code]) => code);
-const [first = "", lost = "", fenced = "", tried = "", cron = "", several = "", passed = "", ...untested] = examples;
+const [first = "", lost = "", fenced = "", worker = "", tried = "", cron = "", ...later] = examples;
+const [several = "", passed = "", ...untested] = later;
 
 /** `run` gives an example the names of the first program, and the functions that stand for the reader's own. */
 async function open() {
@@ -18,7 +19,7 @@ async function open() {
   onTestFinished(() => zk.close().then(() => server.stop()));
   const locks = new Locks(zk, "/locks/invoices");
   const run = (code: string, own: Record<string, unknown>): Promise<void> => {
-    const names = { zk, locks, JobQueue, Locks, MultiLock, textCodec, ...own };
+    const names = { zk, locks, JobQueue, jsonCodec, Locks, MultiLock, textCodec, ...own };
     const body = `return (async () => {${code.replace(/^import .*/gm, "")}})()`;
     return new Function(...Object.keys(names), body)(...Object.values(names));
   };
@@ -26,8 +27,7 @@ async function open() {
 }
 
 function startProgram(code: string, address: string): Process {
-  // The workspace has the packages under their own names. tools/interop/routes runs the programs as they are.
-  const input = code.replace("127.0.0.1:2181", address).replaceAll('"rookery/', '"@rookery/');
+  const input = code.replace("127.0.0.1:2181", address);
   return start([process.execPath, "--input-type=module"], { input, cwd: import.meta.dirname });
 }
 
@@ -121,6 +121,20 @@ it("the example of fencing sends growing tokens that fit into JSON", async () =>
   const saveInvoice = (body: object) => tokens.push(BigInt(JSON.parse(JSON.stringify(body)).token));
   await Promise.all([run(fenced, { saveInvoice }), run(fenced, { saveInvoice })]);
   expect(tokens[1]).toBeGreaterThan(tokens[0] as bigint);
+});
+
+it("the worker runs its job under the customer's lock, and finishes it after SIGTERM", async () => {
+  const { server, run } = await open();
+  await using other = await connect(server.connectString);
+  const signals = new EventEmitter();
+  const sendInvoice = vi.fn(() => {
+    signals.emit("SIGTERM");
+    return new Locks(other, "/locks/invoices").get("ann").tryAcquire();
+  });
+  await run(worker, { process: signals, sendInvoice });
+  expect(sendInvoice.mock.calls).toEqual([[{ customer: "ann", order: 17 }, { signal: expect.any(AbortSignal) }]]);
+  expect(sendInvoice).toHaveResolvedWith(undefined);
+  expect(await new JobQueue(other, "/jobs/invoices").get("order-17")).toBeUndefined();
 });
 
 it("the example of tryAcquire works on a free key, and skips a held one", async () => {

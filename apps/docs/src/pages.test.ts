@@ -1,13 +1,11 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stepsOf } from "./references/transcript.ts";
-import { MOVED } from "./site.ts";
 
 const PAGES = new URL("../pages/", import.meta.url);
-const CASE = new URL("case-of-five.md", PAGES);
-const PICTURE = new URL("case-of-five.svg", PAGES);
-const TRANSCRIPT = new URL("../../../packages/consensus/test/transcripts/case-of-five.txt", import.meta.url);
+const CASE = new URL("../../../packages/consensus/case-of-five.md", import.meta.url);
+const PICTURE = new URL("case-of-five.svg", CASE);
+const TRANSCRIPT = new URL("test/transcripts/case-of-five.txt", CASE);
 const UPDATE = process.env.UPDATE_TRANSCRIPTS !== undefined;
 
 const pages = readdirSync(PAGES).filter((name) => name.endsWith(".md"));
@@ -40,8 +38,7 @@ describe("the pages", () => {
 
   it("are all listed in the index", () => {
     const listed = linksOf(readFileSync(new URL("index.md", PAGES), "utf8"));
-    const unlisted = ["index.md", ...MOVED.map((path) => basename(path))];
-    expect(pages.filter((page) => !listed.includes(page))).toEqual(unlisted);
+    expect(pages.filter((page) => !listed.includes(page))).toEqual(["index.md"]);
   });
 });
 

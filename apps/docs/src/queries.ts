@@ -5,6 +5,7 @@
  */
 
 const SETTINGS = "apps/rookery/CONFIGURATION.html";
+const FAILOVER = "packages/consensus/case-of-five.html";
 const RECIPES = "packages/recipes/index.html";
 
 /** Each query, and how the address of its answer begins. */
@@ -35,7 +36,7 @@ export const ANSWERS: Readonly<Record<string, string>> = {
   "consistency guarantees": "consistency.html",
   "what is a znode": "concepts.html",
   "API reference": "api.html",
-  failover: "case-of-five.html",
+  failover: FAILOVER,
   "docker compose": "image.html",
   tuning: "tuning.html",
   "replication lag": "tuning.html",
@@ -86,7 +87,7 @@ export const ANSWERS: Readonly<Record<string, string>> = {
   "compare and swap": "concepts.html",
   "java client": "quick-start.html",
   CLI: "commands.html",
-  "network partition": "case-of-five.html",
+  "network partition": FAILOVER,
   "connection refused": "symptoms.html",
   tickTime: `${SETTINGS}#ticktime`,
 

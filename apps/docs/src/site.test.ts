@@ -34,17 +34,6 @@ describe("the site", () => {
     expect([...site.files.keys()]).toContain("packages/admin/monitoring/alerts.yml");
   });
 
-  it("leads on from each heading of the log codes' former address", () => {
-    const sectionsOf = (url: string) =>
-      site.pages.find((page) => page.url === url)?.sections.filter(({ depth }) => depth === 2);
-    const links = sectionsOf("troubleshooting.html")?.map(({ id, html }) => [
-      id,
-      /href="(log-codes[^"]*)"/.exec(html)?.[1],
-    ]);
-    expect(links).toContainEqual(["clients-are-refused", "log-codes.html#clients-are-refused"]);
-    expect(links).toEqual(sectionsOf("log-codes.html")?.map(({ id }) => [id, `log-codes.html#${id}`]));
-  });
-
   it("groups its navigation by what a reader wants to do", () => {
     const [navigation = ""] =
       /<nav aria-label="Contents">[\s\S]*?<\/nav>/.exec(documentOf(site, site.pages[0] as Page)) ?? [];

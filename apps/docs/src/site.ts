@@ -33,8 +33,6 @@ export interface Site {
 
 const MANUAL = "apps/docs/pages/";
 const INDEX = `${MANUAL}index.md`;
-/** Former names of pages. Nothing links to them, and they only lead on. */
-export const MOVED = [`${MANUAL}troubleshooting.md`];
 
 /** @param generated - Markdown that replaces the comment `<!-- generated: NAME -->` in a page, by name. */
 export function readSite(sources: Sources, generated: Readonly<Record<string, string>> = {}): Site {
@@ -42,7 +40,7 @@ export function readSite(sources: Sources, generated: Readonly<Record<string, st
   const files = new Map<string, Buffer>();
   const dead: string[] = [];
   const anchors: { readonly from: string; readonly to: string; readonly id: string; readonly link: string }[] = [];
-  const waiting = [INDEX, ...MOVED.filter((path) => sources.read(path) !== undefined)];
+  const waiting = [INDEX];
   const known = new Set(waiting);
   for (let source = waiting.shift(); source !== undefined; source = waiting.shift()) {
     const from = source;
@@ -98,7 +96,7 @@ function urlOf(source: string): string {
 /** What the search finds. Changelogs describe earlier releases, so they would give outdated answers. */
 export function entriesOf({ pages }: Site): readonly Entry[] {
   return pages
-    .filter(({ source }) => source !== INDEX && !MOVED.includes(source) && !source.endsWith("CHANGELOG.md"))
+    .filter(({ source }) => source !== INDEX && !source.endsWith("CHANGELOG.md"))
     .flatMap(({ source, url, title, sections }) =>
       sections.map(({ id, depth, heading, text }) => ({
         url: id === "" ? url : `${url}#${id}`,

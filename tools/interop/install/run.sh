@@ -8,6 +8,7 @@ heading "npm install from a git URL"
 cd "$directory"
 echo '{ "type": "module", "private": true }' >package.json
 clone_checkout "$directory/source"
+npm config set allow-git=root --location=project
 npm install --no-audit --no-fund --loglevel=error "rookery@git+file://$directory/source"
 
 npx --no-install rookery --version

@@ -171,7 +171,7 @@ same "the version" "$(npx --no-install rookery --version)" "$minor"
 node_modules/.bin/rookery serve --client-port $((port + 1)) --admin-server-port $((port + 2)) 2>server.log &
 processes+=($!)
 until_serving $((port + 1))
-block_of "$repo/README.md" js withLock | sed "s/:2181/:$((port + 1))/" >lock.mjs
+block_of "$repo/README.md" js withLock | sed -e "s/:2181/:$((port + 1))/" -e 's|"@rookery/|"rookery/|' >lock.mjs
 node lock.mjs | grep '^locked, with token'
 node "$interop/release/check-installed.mjs" "$clone"
 cd "$clone"

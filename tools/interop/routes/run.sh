@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Follows each route that the README, the quick start and lock-in-node.md offer, from a new clone to the page's last
-# command. The commands are read from the pages. ../release/run.sh has the route through a registry, and .ci/run has the
-# README's test command.
+# Follows each route that the README, the quick start, lock-in-node.md and the server's README offer, from a new clone
+# to the page's last command. The commands are read from the pages. ../release/run.sh has the route through a registry,
+# and .ci/run has the README's test command.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 directory=$(mktemp -d)
 clone=$directory/rookery
@@ -71,18 +71,19 @@ heading "lock-in-node.md: only the client"
 new_project small
 follow "$lock_page" "npm init"
 lock_twice ""
-stop
 
 heading "README: the Node client"
-new_project whole
-follow "$readme" "npm init" 2>&1 | tee installed
-grep -q '^Building Rookery (3/3)' installed
-serve "npx rookery serve"
+[ "$(block_of "$lock_page" sh "npm init")" = "$(block_of "$readme" sh "npm init")" ]
 block_of "$readme" js withLock | sed "s/:2181/:$port/" >readme.mjs
 node readme.mjs | grep '^locked, with token'
+stop
 
-heading "lock-in-node.md: the package rookery"
-[ "$(block_of "$lock_page" sh "git+file")" = "$(block_of "$readme" sh "npm init" | grep -F "git+file")" ]
+heading "the server's README: the package rookery"
+new_project whole
+npm init --yes >/dev/null
+follow "$repo/packages/server/README.md" "git+file" 2>&1 | tee installed
+grep -q '^Building Rookery (3/3)' installed
+serve "npx rookery serve"
 lock_twice 's|"@rookery/|"rookery/|'
 node --input-type=module --eval 'import { startTestServer } from "rookery/server/testing"'
 stop

@@ -218,7 +218,7 @@ const busy = [
   ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [suite("guides"), ...WIRE, pages(system === "hadoop" ? "hbase" : system)], `tools/interop/guides/run.sh ${system}`)),
   interop("clickhouse", [...SEMANTICS, pages("clickhouse")]),
   interop("install", [...PACKING, sources("tools/git-install/")], { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
-  interop("routes", [...PACKING, sources("tools/git-install/"), files("README.md"), pages("quick-start", "lock-in-node")]),
+  interop("routes", [...PACKING, sources("tools/git-install/"), files("README.md", "packages/server/README.md"), pages("quick-start", "lock-in-node")]),
   interop("release", [...PACKING, sources("apps/rookery/build-version", "apps/rookery/print-version"), files("tools/release/src/ci/")]),
   interop("drop-in", [...PACKING, code("node-zookeeper-client")], RELEASE_FILES),
   step("busy", "seeds/ensembles", 20, [SIMULATOR, CONSENSUS, ...ENSEMBLE, tests("tools/simulator/src/ensembles")], ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
