@@ -32,6 +32,8 @@ const STATE_EVENTS = new Map<number, readonly [State, string]>([
   [STATES.SESSION_EXPIRED, [State.EXPIRED, "expired"]],
   [STATES.AUTHENTICATION_FAILED, [State.AUTH_FAILED, "authenticationFailed"]],
 ]);
+/** How many listings of one subtree are in flight. */
+const LISTINGS_MAX = 64;
 const FIRST_RETRY_MS = 1000;
 
 /** The type of `on`, `once` and `addListener`. */
@@ -201,16 +203,27 @@ export class Client extends EventEmitter {
   listSubTreeBFS(path: string, callback: Callback<[paths: string[]]>): void {
     const done = callbackOf(callback);
     const paths = [path];
-    const listFrom = (at: number): void => {
-      const parent = paths[at] as string;
-      this.getChildren(parent, (error, children) => {
-        if (error !== null) return done(error, undefined);
-        for (const child of children) paths.push(`${parent === "/" ? "" : parent}/${child}`);
-        if (at + 1 < paths.length) listFrom(at + 1);
-        else done(null, paths);
-      });
+    let asked = 0;
+    let answered = 0;
+    let hasFailed = false;
+    /** The replies that have overtaken that of a retried call. */
+    const lists = new Map<number, string[]>();
+    const ask = (): void => {
+      while (asked < Math.min(paths.length, answered + LISTINGS_MAX)) list(asked++);
+      if (answered === paths.length) done(null, paths);
     };
-    listFrom(0);
+    const list = (at: number): void =>
+      this.getChildren(paths[at] as string, (error, children) => {
+        if (hasFailed) return;
+        hasFailed = error !== null;
+        if (error !== null) return done(error, undefined);
+        for (lists.set(at, children); lists.has(answered); lists.delete(answered++)) {
+          const parent = paths[answered] === "/" ? "" : paths[answered];
+          for (const child of lists.get(answered) ?? []) paths.push(`${parent}/${child}`);
+        }
+        ask();
+      });
+    ask();
   }
 
   setData(
