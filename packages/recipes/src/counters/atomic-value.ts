@@ -1,6 +1,15 @@
 /** A value that many processes change, without overwriting each other's changes by mistake. */
 
-import { type Acl, type Client, checkArgument, type OptionRules, rules, TransactionError } from "@rookery/client";
+import {
+  type Acl,
+  type Client,
+  checkArgument,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+  type Stat,
+  TransactionError,
+} from "@rookery/client";
 import { Mutex } from "../locks/mutex.ts";
 import { pause } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, upToDate } from "../support/calls.ts";
@@ -9,8 +18,9 @@ import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { type AnyTransaction, onceWriter } from "../support/exactly-once-write.ts";
 import { LeaseLostError } from "../support/lease.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
-import { readInOrder, runSerially } from "../support/run-serially.ts";
+import { isRunning, readInOrder, runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
+import { aloneWith, type Callers, runSharing } from "../support/shared-write.ts";
 import { ABSENT, addSetIfUnchanged, nextVersion, VERSION_MIN } from "../support/versions.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 
@@ -53,6 +63,14 @@ interface Current {
 export interface Updated<T> extends Versioned<T> {
   /** The value before the update; undefined if there was none. */
   readonly previous: T | undefined;
+}
+
+/** One call's change of the stored bytes. */
+interface Update<T> {
+  /** @param version - The version that the write gives the znode. */
+  readonly apply: (stored: Buffer | undefined, version: number) => Buffer;
+  /** Of the last try. */
+  result?: Updated<T>;
 }
 
 const TRIES = 10;
@@ -101,6 +119,10 @@ export class AtomicValue<T = Buffer> {
   private readonly marksPath: string;
   private readonly acl: readonly Acl[] | undefined;
   private readonly mutex: Mutex;
+  /** Objects of one kind write alike, so their calls can share a write. */
+  private readonly kind: string;
+  /** Whether the znode needed no guard when it was last read. */
+  private wasOld = false;
 
   constructor(client: Client, path: string, options: AtomicValueOptions<T> = {}) {
     checkRecipe("AtomicValue", client, path, options, { ...ATOMIC_RULES, codec: CODEC }, OWN_PATH);
@@ -112,6 +134,7 @@ export class AtomicValue<T = Buffer> {
     this.marksPath = options.marksPath ?? `${path}-marks`;
     this.acl = acl;
     this.mutex = new Mutex(client, options.lockPath ?? `${path}-lock`, { acl });
+    this.kind = JSON.stringify(["update", this.marksPath, this.mutex.path, optimisticTries, acl]);
   }
 
   /** Undefined if there is no such znode. */
@@ -144,9 +167,10 @@ export class AtomicValue<T = Buffer> {
     if (!Number.isInteger(version) || version < VERSION_MIN)
       throw badArgument(`version is ${String(version)}: it must be that of a value read, or −1.`);
     const data = encodeWith(this.codec, value);
-    return this.inOrder("setting", options, (signal) =>
-      this.replace(value, data, version === ABSENT ? undefined : { version }, signal),
+    const isSet = await this.inOrder("setting", options, (signal) =>
+      this.replace(data, version === ABSENT ? undefined : { version }, signal),
     );
+    return isSet ? { value, version: nextVersion(version) } : undefined;
   }
 
   /**
@@ -169,7 +193,7 @@ export class AtomicValue<T = Buffer> {
       for (let tries = 0; ; tries++) {
         const isSet = await this.withCurrent("current", tries, signal, async (current) => {
           if (!isExpected(current?.data)) return false;
-          return (await this.replace(value, data, current, signal)) === undefined ? undefined : true;
+          return (await this.replace(data, current, signal)) || undefined;
         });
         if (isSet !== undefined) return isSet;
       }
@@ -182,38 +206,59 @@ export class AtomicValue<T = Buffer> {
    * call succeeds under contention.
    */
   update(change: (current: T | undefined) => T, options?: WaitOptions): Promise<Updated<T>> {
-    return this.updateFrom("current", change, options);
+    return this.inOrder("updating", options, async (signal) => {
+      checkArgument("change", change, rules.function);
+      const update = this.updateOf(change);
+      await this.updateFor(aloneWith(update, signal), "current");
+      return update.result as Updated<T>;
+    });
   }
 
   /**
-   * @param first - `any` saves the `sync`, for a `change` that draws no conclusion from what it gets. The version check
-   *   then catches a stale read.
+   * Like `update`, for a `change` that draws no conclusion from what it gets. That saves the `sync`, since the version
+   * check catches a stale read. The calls of one client that wait together share a write, and so a version.
+   *
    * @internal
    */
-  updateFrom(first: Freshness, change: (current: T | undefined) => T, options?: WaitOptions): Promise<Updated<T>> {
-    return this.inOrder("updating", options, async (signal) => {
-      checkArgument("change", change, rules.function);
-      for (let tries = 0; tries < this.optimisticTries; tries++) {
-        const updated = await this.tryUpdate(change, tries === 0 ? first : "current", tries, signal);
-        if (updated !== undefined) return updated;
-        await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(tries, 10), PAUSE_MS_MAX), signal);
-      }
-      const locked = this.mutex.withLock(
-        async () => {
-          // The lock excludes only other callers that have used up their optimistic tries. The version check keeps each
-          // change correct without it.
-          for (let tries = 0; ; tries++) {
-            const updated = await this.tryUpdate(change, "current", tries, signal);
-            if (updated === undefined) continue;
-            // The release of the lock may still fail.
-            noteWrite(signal);
-            return updated;
-          }
-        },
-        { signal },
-      );
-      return locked.catch((error) => (error instanceof LeaseLostError ? error.result : Promise.reject(error)));
+  accumulate(change: (current: T | undefined) => T, options?: WaitOptions): Promise<Updated<T>> {
+    const { client, path } = this;
+    return limit(about(client, "updating", path), options, async (signal) => {
+      const update = this.updateOf(change);
+      const share = { kind: this.kind, part: update, bytes: 0 };
+      await runSharing(client, path, signal, share, (callers) => this.updateFor(callers, "any"));
+      return update.result as Updated<T>;
     });
+  }
+
+  private updateOf(change: (current: T | undefined) => T): Update<T> {
+    const update: Update<T> = {
+      apply: (stored, version) => {
+        const previous = stored && this.codec.decode(stored);
+        const value = syncResult("The result of change", change(previous));
+        update.result = { value, version, previous };
+        return encodeWith(this.codec, value);
+      },
+    };
+    return update;
+  }
+
+  private async updateFor(callers: Callers<Update<T>>, first: Freshness): Promise<void> {
+    const { signal } = callers;
+    for (let tries = 0; tries < this.optimisticTries; tries++) {
+      if (await this.tryUpdate(callers, tries === 0 ? first : "current", tries)) return;
+      await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(tries, 10), PAUSE_MS_MAX), signal);
+    }
+    const locked = this.mutex.withLock(
+      async () => {
+        // The lock excludes only other callers that have used up their optimistic tries. The version check keeps each
+        // change correct without it.
+        for (let tries = 0; !(await this.tryUpdate(callers, "current", tries)); tries++);
+        // The release of the lock may still fail.
+        noteWrite(signal);
+      },
+      { signal },
+    );
+    await locked.catch((error) => error instanceof LeaseLostError || Promise.reject(error));
   }
 
   private inOrder<R>(
@@ -227,18 +272,15 @@ export class AtomicValue<T = Buffer> {
     );
   }
 
-  private tryUpdate(
-    change: (current: T | undefined) => T,
-    freshness: Freshness,
-    tries: number,
-    signal: AbortSignal,
-  ): Promise<Updated<T> | undefined> {
-    return this.withCurrent(freshness, tries, signal, async (current) => {
-      const previous = current && this.codec.decode(current.data);
-      const value = syncResult("The result of change", change(previous));
-      const replaced = await this.replace(value, encodeWith(this.codec, value), current, signal);
-      return replaced === undefined ? undefined : { ...replaced, previous };
-    });
+  /** Returns false if the znode has changed meanwhile. */
+  private tryUpdate(callers: Callers<Update<T>>, freshness: Freshness, tries: number): Promise<boolean> {
+    return this.withCurrent(freshness, tries, callers.signal, (current) =>
+      callers.write(async (updates, signal) => {
+        const version = nextVersion(current?.version ?? ABSENT);
+        const data = updates.reduce((stored, { apply }) => apply(stored, version), current?.data);
+        return this.replace(data as Buffer, current, signal);
+      }),
+    );
   }
 
   /** Calls `act` with the current value, and with what a write needs in order to notice a change. */
@@ -248,28 +290,42 @@ export class AtomicValue<T = Buffer> {
     signal: AbortSignal,
     act: (current: Current | undefined) => Promise<R>,
   ): Promise<R> {
+    const { client } = this;
     const attempt = freshness === "current" ? upToDate : retryTransient;
-    const current = await attempt(this.client, signal, () => this.readData(signal));
+    // Guarded writes go one at a time, since each of them would make the others' guards fail.
+    const line = `${this.parent} young`;
+    const mayGuard = tries < GUARDED_TRIES;
+    const expectsGuard = mayGuard && !this.wasOld && !isRunning(client, line);
+    const current = await attempt(client, signal, () =>
+      expectsGuard ? this.readGuarded(signal) : this.readData(signal),
+    );
     const isYoung = current !== undefined && current.version >= 0 && current.version < GUARDED_VERSIONS;
-    if (!isYoung || tries >= GUARDED_TRIES) return act(current);
-    const { client, path, parent } = this;
-    // One call at a time, since each of these writes would make the others' guards fail.
-    return runSerially(client, `${parent} young`, signal, async () => {
-      const read = () =>
-        Promise.all([client.exists(parent, { signal }), ifExists(client.get(path, { signal, expectedCodes }))]);
-      const [above, found] = await retryTransient(client, signal, read);
-      if (found === undefined) return act(undefined);
-      return act({ data: found.data, version: found.stat.version, creations: above && creationsBelow(above) });
-    });
+    this.wasOld = current !== undefined && !isYoung;
+    if (!isYoung || !mayGuard) return act(current && { ...current, creations: undefined });
+    const isReadValid = expectsGuard && !isRunning(client, line);
+    return runSerially(client, line, signal, async () =>
+      act(isReadValid ? current : await retryTransient(client, signal, () => this.readGuarded(signal))),
+    );
   }
 
-  /** Returns undefined if the znode has changed. */
+  private async readGuarded(signal: AbortSignal): Promise<Current | undefined> {
+    const [above, current] = await Promise.all([this.parentStat(signal), this.readData(signal)]);
+    return current && { ...current, creations: above && creationsBelow(above) };
+  }
+
+  /** Undefined if the parent may not be read. The version check alone must then do. */
+  private parentStat(signal: AbortSignal): Promise<Stat | undefined> {
+    return this.client
+      .exists(this.parent, { signal, expectedCodes: ["NO_AUTH"] })
+      .catch((error) => (isCoordinationError(error, "NO_AUTH") ? undefined : Promise.reject(error)));
+  }
+
+  /** Returns false if the znode has changed. */
   private async replace(
-    value: T,
     data: Buffer,
     current: Pick<Current, "version" | "creations"> | undefined,
     signal: AbortSignal | undefined,
-  ): Promise<Versioned<T> | undefined> {
+  ): Promise<boolean> {
     const { path, parent, acl } = this;
     const { version, creations } = current ?? { version: ABSENT };
     // Older ZooKeeper servers do give a znode the version −1, so a value that was read exists whatever its version.
@@ -279,14 +335,12 @@ export class AtomicValue<T = Buffer> {
         : addSetIfUnchanged(transaction, path, data, version);
     const writeGuarded = (transaction: AnyTransaction) =>
       write(creations === undefined ? transaction : addUnchanged(transaction, parent, creations, acl));
-    let isDone: boolean;
     try {
-      isDone = await this.commit(writeGuarded, signal);
+      return await this.commit(writeGuarded, signal);
     } catch (error) {
       if (!isUnguarded(error)) throw error;
-      isDone = await this.commit(write, signal);
+      return this.commit(write, signal);
     }
-    return isDone ? { value, version: nextVersion(version) } : undefined;
   }
 
   private get parent(): string {

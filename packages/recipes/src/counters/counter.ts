@@ -41,7 +41,7 @@ const COUNTER_RULES: OptionRules<CounterOptions<CounterFormat>> = {
 /**
  * A counter shared by many processes, starting at `initial`. Each change takes effect once, even if connections break;
  * the guarantees are those of {@link AtomicValue}. A result that the format cannot hold is refused with
- * `BAD_ARGUMENTS`, and leaves the number as it was.
+ * `BAD_ARGUMENTS`, and leaves the number as it was. Additions of one client that wait together share one write.
  */
 export class Counter<Format extends CounterFormat = "text"> {
   readonly client: Client;
@@ -98,7 +98,7 @@ export class Counter<Format extends CounterFormat = "text"> {
       );
     const sum = (current: CounterNumber<Format> = this.initial) =>
       ((current as number) + (delta as number)) as CounterNumber<Format>;
-    const { value, previous }: Updated<CounterNumber<Format>> = await this.stored.updateFrom("any", sum, options);
+    const { value, previous }: Updated<CounterNumber<Format>> = await this.stored.accumulate(sum, options);
     return { value, previous: previous ?? this.initial };
   }
 

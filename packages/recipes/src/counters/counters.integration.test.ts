@@ -274,10 +274,9 @@ describe("an id generator", () => {
   it("an id generator reserves each block once, for all callers that wait", async () => {
     const client = await newClient();
     const ids = new IdGenerator(client, "/ids", { blockSize: 50 });
+    // A znode with few writes takes one more read.
+    for (let written = 0; written <= 16; written++) await client.createOrSet("/ids", Buffer.alloc(8));
     await ids.next();
-    // A znode with few writes takes two more reads.
-    const { data } = await client.get("/ids");
-    for (let written = 0; written < 16; written++) await client.set("/ids", data);
     const { callsSent } = client.stats;
     const got = await Promise.all(Array.from({ length: 49 }, () => ids.next()));
     expect(got.at(-1)).toBe(50n);

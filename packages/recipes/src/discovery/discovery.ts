@@ -30,6 +30,7 @@ import { withBackgroundWrite } from "../support/multi-step-outcome.ts";
 import { notify, reportProblem } from "../support/notify.ts";
 import { isRunning, readOnceInOrder, removeInOrder, runSerially } from "../support/run-serially.ts";
 import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { findById } from "./by-id.ts";
 import { type InstanceCodec, jsonInstances, type ServiceInstance } from "./instance.ts";
 import { roundRobin, type Strategy } from "./strategies.ts";
 
@@ -441,6 +442,7 @@ export interface ProviderOptions<Payload> {
   readonly strategy?: Strategy<Payload> | undefined;
   /**
    * Decides which instances may be used. Instances that are not enabled are left out in any case. Default: all others.
+   * Each `get` asks it about every instance.
    */
   readonly filter?: ((instance: ServiceInstance<Payload>) => boolean) | undefined;
   readonly down?: DownPolicy | undefined;
@@ -459,24 +461,21 @@ export interface InstanceUse<Payload> extends Disposable {
 export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
   readonly cache: ServiceCache<Payload>;
   private readonly strategy: Strategy<Payload>;
-  private readonly filter: (instance: ServiceInstance<Payload>) => boolean;
+  private readonly filter: ProviderOptions<Payload>["filter"];
   private readonly errorsMax: number;
   private readonly downMs: number;
   private readonly nowMs: () => number;
   /** The errors of each instance by its id, counted from the first one. */
   private readonly errors = new Map<string, { count: number; readonly sinceMs: number }>();
   private last: readonly ServiceInstance<Payload>[] = [];
+  /** The cache's instances of which `last` was made, and when the first that is down among them comes back. */
+  private basis: { readonly instances: unknown; readonly untilMs: number } | undefined;
 
   /** @internal */
   constructor(openCache: () => ServiceCache<Payload>, options: ProviderOptions<Payload>) {
     checkOptions("provider", options, PROVIDER_RULES);
     checkOptions("down", options.down, DOWN_RULES);
-    const {
-      strategy = roundRobin<Payload>(),
-      filter = () => true,
-      down = {},
-      nowMs = () => performance.now(),
-    } = options;
+    const { strategy = roundRobin<Payload>(), filter, down = {}, nowMs = () => performance.now() } = options;
     const { errors = 2, downMs = 30_000 } = down;
     // Open the cache only after all options have been checked.
     checkArgument("down.errors", errors, POSITIVE_INTEGER);
@@ -499,11 +498,19 @@ export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
 
   /** The instances that can be used now, sorted by id: enabled, accepted by the filter, and not down. */
   all(): readonly ServiceInstance<Payload>[] {
-    const { last } = this;
-    const now = this.cache.instances.filter(
-      (instance) =>
-        instance.enabled && syncResult("The result of filter", this.filter(instance)) && !this.isDown(instance),
-    );
+    const { last, basis, filter } = this;
+    const { instances } = this.cache;
+    // A filter may depend on anything, so it is asked each time.
+    if (filter === undefined && basis?.instances === instances && !this.hasPassed(basis.untilMs)) return last;
+    let untilMs = Number.POSITIVE_INFINITY;
+    const now = instances.filter((instance) => {
+      if (!instance.enabled || (filter !== undefined && !syncResult("The result of filter", filter(instance))))
+        return false;
+      const backMs = this.downUntilMs(instance);
+      if (backMs !== undefined) untilMs = Math.min(untilMs, backMs);
+      return backMs === undefined;
+    });
+    this.basis = { instances, untilMs };
     // The same array for the same instances, so that strategies see that nothing has changed.
     if (now.length !== last.length || now.some((instance, at) => instance !== last[at])) this.last = now;
     return this.last;
@@ -533,7 +540,8 @@ export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
 
   /** Reports that the use of an instance has failed. After some errors the instance is not chosen for a while. */
   noteError(instance: ServiceInstance<Payload>): void {
-    if (!this.cache.instances.some(({ id }) => id === instance.id)) return;
+    if (findById(this.cache.instances, instance.id) === undefined) return;
+    this.basis = undefined;
     this.forget(instance.id);
     const errors = this.errors.get(instance.id);
     if (errors === undefined) this.errors.set(instance.id, { count: 1, sinceMs: this.nowMs() });
@@ -548,13 +556,20 @@ export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
     return this.close();
   }
 
-  private isDown({ id }: ServiceInstance<Payload>): boolean {
+  /** Undefined if the instance is not down. */
+  private downUntilMs({ id }: ServiceInstance<Payload>): number | undefined {
+    if (this.errors.size === 0) return undefined;
     this.forget(id);
-    return (this.errors.get(id)?.count ?? 0) >= this.errorsMax;
+    const errors = this.errors.get(id);
+    return errors !== undefined && errors.count >= this.errorsMax ? errors.sinceMs + this.downMs : undefined;
+  }
+
+  private hasPassed(timeMs: number): boolean {
+    return timeMs !== Number.POSITIVE_INFINITY && this.nowMs() >= timeMs;
   }
 
   private forget(id: string): void {
     const errors = this.errors.get(id);
-    if (errors !== undefined && this.nowMs() - errors.sinceMs >= this.downMs) this.errors.delete(id);
+    if (errors !== undefined && this.hasPassed(errors.sinceMs + this.downMs)) this.errors.delete(id);
   }
 }

@@ -1,8 +1,8 @@
 /** Consistent hashing: when a node comes or goes, only the keys of that node move. */
 
-import { createHash } from "node:crypto";
 import { CoordinationError, checkArgument, checkOptions, type OptionRules, type Rule, rules } from "@rookery/client";
 import { ITERABLE, POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
+import { digest, type Points, pointsOf } from "./ring-points.ts";
 
 export interface HashRingOptions<Node> {
   /** The id of a node. Two nodes with the same id count once. */
@@ -17,7 +17,6 @@ export interface HashRingOptions<Node> {
 }
 
 const POINTS = 128;
-const POINTS_PER_DIGEST = 8;
 
 /** If `id` returned undefined, all nodes would collapse into one. */
 const ID: Rule = { must: "a string", allows: (value) => value !== undefined && typeof value !== "object" };
@@ -36,10 +35,14 @@ const RING_RULES: OptionRules<HashRingOptions<unknown>> = {
 export class HashRing<Node> {
   /** The nodes by id. */
   readonly nodes: ReadonlyMap<string, Node>;
-  private readonly hashes: Uint32Array;
-  private readonly owners: readonly Node[];
+  private readonly points: Points;
+  /** In the order of the points' names. */
+  private readonly sorted: readonly Node[];
 
-  constructor(nodes: Iterable<Node>, options: HashRingOptions<Node>) {
+  constructor(nodes: Iterable<Node>, options: HashRingOptions<Node>);
+  /** @internal The same ring, made faster from one that has most of its nodes. */
+  constructor(nodes: Iterable<Node>, options: HashRingOptions<Node>, earlier: HashRing<Node> | undefined);
+  constructor(nodes: Iterable<Node>, options: HashRingOptions<Node>, earlier?: HashRing<Node>) {
     checkArgument("nodes", nodes, ITERABLE);
     checkOptions("HashRing", options, RING_RULES);
     const { id, weight = () => 1, points = POINTS } = options;
@@ -50,7 +53,7 @@ export class HashRing<Node> {
       byId.set(name, node);
     }
     this.nodes = byId;
-    const all: { readonly hash: number; readonly name: string; readonly node: Node }[] = [];
+    const counts = new Map<string, number>();
     for (const [name, node] of byId) {
       const share = weight(node);
       if (!(share > 0 && share < Number.POSITIVE_INFINITY))
@@ -58,17 +61,15 @@ export class HashRing<Node> {
           "BAD_ARGUMENTS",
           `the weight of ${name} is ${share}: it must be a positive number.`,
         );
-      for (const hash of hashesOf(name, Math.max(1, Math.round(points * share)))) all.push({ hash, name, node });
+      counts.set(name, Math.max(1, Math.round(points * share)));
     }
-    // If two nodes have the same point, their order must not depend on which was named first.
-    all.sort((a, b) => a.hash - b.hash || (a.name < b.name ? -1 : 1));
-    this.hashes = Uint32Array.from(all, ({ hash }) => hash);
-    this.owners = all.map(({ node }) => node);
+    this.points = pointsOf(counts, earlier?.points);
+    this.sorted = this.points.names.map((name) => byId.get(name) as Node);
   }
 
   /** The node that the key belongs to; undefined if there are no nodes. */
   get(key: string): Node | undefined {
-    return this.owners[this.indexOf(key)];
+    return this.sorted[this.points.owners[this.indexOf(key)] as number];
   }
 
   /**
@@ -76,16 +77,16 @@ export class HashRing<Node> {
    */
   getMany(key: string, count: number): Node[] {
     const found = new Set<Node>();
-    const { owners } = this;
+    const { owners } = this.points;
     const from = this.indexOf(key);
     for (let at = 0; at < owners.length && found.size < count; at++)
-      found.add(owners[(from + at) % owners.length] as Node);
+      found.add(this.sorted[owners[(from + at) % owners.length] as number] as Node);
     return [...found];
   }
 
   /** The index of the first point at or after the key's hash. */
   private indexOf(key: string): number {
-    const { hashes } = this;
+    const { hashes } = this.points;
     const hash = digest(key).readUInt32BE(0);
     let low = 0;
     let high = hashes.length;
@@ -96,17 +97,4 @@ export class HashRing<Node> {
     }
     return low === hashes.length ? 0 : low;
   }
-}
-
-function* hashesOf(name: string, count: number): Generator<number> {
-  let bytes: Buffer = Buffer.alloc(0);
-  for (let at = 0; at < count; at++) {
-    const part = at % POINTS_PER_DIGEST;
-    if (part === 0) bytes = digest(`${name}#${at / POINTS_PER_DIGEST}`);
-    yield bytes.readUInt32BE(part * 4);
-  }
-}
-
-function digest(text: string): Buffer {
-  return createHash("sha256").update(text).digest();
 }

@@ -2,6 +2,7 @@
 
 import { CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { POSITIVE_INTEGER, STRATEGY } from "../support/checks.ts";
+import { findById, indexAfter } from "./by-id.ts";
 import { HashRing } from "./hash-ring.ts";
 import type { ServiceInstance } from "./instance.ts";
 
@@ -36,7 +37,7 @@ export function roundRobin<Payload>(): Strategy<Payload> {
   return {
     choose(instances) {
       // Goes by id, so that no instance is left out when others come and go.
-      const next = instances.find(({ id }) => id > last) ?? (instances[0] as ServiceInstance<Payload>);
+      const next = instances[indexAfter(instances, last) % instances.length] as ServiceInstance<Payload>;
       last = next.id;
       return next;
     },
@@ -49,7 +50,7 @@ export function sticky<Payload>(first: Strategy<Payload> = random()): Strategy<P
   let ours: string | undefined;
   return {
     choose(instances, key) {
-      const same = instances.find(({ id }) => id === ours) ?? first.choose(instances, key);
+      const same = (ours === undefined ? undefined : findById(instances, ours)) ?? first.choose(instances, key);
       ours = same.id;
       return same;
     },
@@ -98,15 +99,18 @@ export function weighted<Payload>(
  */
 export function leastConnections<Payload>(): Strategy<Payload> {
   const used = new Map<string, number>();
-  const among = roundRobin<Payload>();
+  let last = "";
   const usesOf = ({ id }: ServiceInstance<Payload>) => used.get(id) ?? 0;
   return {
-    choose(instances, key) {
-      const least = Math.min(...instances.map(usesOf));
-      return among.choose(
-        instances.filter((instance) => usesOf(instance) === least),
-        key,
-      );
+    choose(instances) {
+      const from = indexAfter(instances, last);
+      let least = instances[from % instances.length] as ServiceInstance<Payload>;
+      for (let at = 1; at < instances.length && usesOf(least) > 0; at++) {
+        const next = instances[(from + at) % instances.length] as ServiceInstance<Payload>;
+        if (usesOf(next) < usesOf(least)) least = next;
+      }
+      last = least.id;
+      return least;
     },
     onUse: (instance) => void used.set(instance.id, usesOf(instance) + 1),
     onDone(instance) {
@@ -137,7 +141,7 @@ export function consistentHash<Payload>(options: ConsistentHashOptions<Payload> 
       if (key === undefined)
         throw new CoordinationError("BAD_ARGUMENTS", "consistentHash chooses by a key: give one to get or use.");
       if (ring === undefined || of !== instances) {
-        ring = new HashRing(instances, { ...options, id: ({ id }) => id });
+        ring = new HashRing(instances, { ...options, id: ({ id }) => id }, ring);
         of = instances;
       }
       return ring.get(key) as ServiceInstance<Payload>;

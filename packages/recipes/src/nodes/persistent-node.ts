@@ -22,7 +22,7 @@ import {
 } from "@rookery/client";
 import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, CLEAN_UP_MS } from "../support/await-clean-up.ts";
-import { cleanUp, expectedCodes, ifExists } from "../support/calls.ts";
+import { afterSync, cleanUp, expectedCodes, ifExists } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { isEphemeral } from "../support/ephemeral-owner.ts";
@@ -137,6 +137,8 @@ export class PersistentNode implements AsyncDisposable {
   /** The zxid that created this node's own znode at that path. Undefined while it is not known. */
   private czxid: Zxid | undefined;
   private present = false;
+  /** Whether nothing has been sent yet. */
+  private isNew = true;
   /** The session in which the znode was last there. */
   private session: SessionId | undefined;
   /** The zxid that created the foreign znode that was last reported as a problem. */
@@ -303,6 +305,10 @@ export class PersistentNode implements AsyncDisposable {
       await this.create();
       return;
     }
+    if (this.isNew) {
+      await this.begin(at);
+      return;
+    }
     const stat = await client.exists(at, { watch: this.onEvent, signal });
     this.watched = at;
     if (stat === undefined) {
@@ -317,6 +323,21 @@ export class PersistentNode implements AsyncDisposable {
     await this.write(at);
     this.arrived(at, false);
     if (this.mode === "ttl") await this.touch();
+  }
+
+  /**
+   * The path is usually free at first, so the znode is created and watched in one round trip. If anything else happens,
+   * the next reconciliation finds out what.
+   */
+  private async begin(at: string): Promise<void> {
+    this.isNew = false;
+    this.watched = at;
+    const [created, found] = await Promise.allSettled([
+      this.create(),
+      this.client.exists(at, { watch: this.onEvent, signal: this.closing.signal }),
+    ]);
+    const isWatched = found.status === "fulfilled" && found.value !== undefined && found.value.czxid === this.czxid;
+    if (created.status === "rejected" || !isWatched) this.again = true;
   }
 
   private async create(): Promise<void> {
@@ -482,8 +503,7 @@ export class PersistentNode implements AsyncDisposable {
     await this.running;
     await this.leftovers.allRemoved();
     if (this.at === undefined) return;
-    await client.unwatch(this.at, this.onEvent);
-    if (remove) await this.remove(this.at);
+    await Promise.all([client.unwatch(this.at, this.onEvent), remove && this.remove(this.at)]);
   }
 
   /** Deletes the znode, unless another owner has created its own at the path meanwhile. */
@@ -491,8 +511,7 @@ export class PersistentNode implements AsyncDisposable {
     const { client } = this;
     return cleanUp(client, async () => {
       // A create whose answer was lost may not have reached the server that answers now.
-      await client.sync(at);
-      const stat = await client.exists(at);
+      const stat = await afterSync(client, {}, () => client.exists(at));
       if (stat === undefined || !this.isOwn(stat)) return;
       this.czxid ??= stat.czxid;
       if (stat.czxid !== this.czxid) return;

@@ -30,6 +30,7 @@ import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { problemsTo } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
 import { afterEarlierCalls, isRunning, readInOrder, runSerially } from "../support/run-serially.ts";
+import { type Callers, runSharing } from "../support/shared-write.ts";
 import { isStop } from "../support/stopping.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import type { ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
@@ -77,6 +78,9 @@ export interface BulkOptions<T> extends WaitOptions {
   /** Chooses the dead letters for which it returns a truthy value. It may not be asynchronous. Default: all. */
   readonly where?: ((failure: FailedItem<T>) => boolean) | undefined;
 }
+
+/** About what a create takes in a request, besides its path and its data. */
+const CREATE_BYTES = 64;
 
 const QUEUE_RULES: OptionRules<QueueOptions<unknown>> = {
   codec: CODEC,
@@ -337,11 +341,23 @@ export abstract class BaseQueue<T> {
     // Calls wait for capacity and for the queue's creation one after the other. Otherwise a later call could overtake.
     // One that waits for capacity holds back only other puts, since a later take may be what makes room.
     const bounded = `${path} bounded`;
+    const share = {
+      kind: JSON.stringify(["put", this.locksPath, acl]),
+      part: write,
+      bytes: data.reduce((sum, { length }) => sum + length + path.length + prefix.length + CREATE_BYTES, 0),
+    };
     const inOrder = (signal: AbortSignal) =>
       this.maxItems === Number.POSITIVE_INFINITY && !isRunning(client, bounded)
-        ? this.inOrder(signal, () => commitOnce(this.host, write, signal))
+        ? runSharing(client, path, signal, share, (callers) => this.putFor(callers))
         : runSerially(client, bounded, signal, () => putIfRoom(signal));
     await limit(about(this.client, "putting into", this.path), checked, inOrder, table);
+  }
+
+  private async putFor(callers: Callers<Write>): Promise<void> {
+    await callers.write(async (writes, signal) => {
+      await commitOnce(this.host, (transaction) => writes.reduce((all, write) => write(all), transaction), signal);
+      return true;
+    });
   }
 
   /** @internal Makes a change after this client's earlier changes of the queue. */

@@ -37,6 +37,8 @@ type Current = <R>(read: () => Promise<R>) => Promise<R>;
 
 /** How many reads may be spent to save one listing. */
 const READS_MAX = 64;
+/** Reading an item that has gone costs about as much as this many names in a listing. */
+const NAMES_PER_MISS = 100;
 
 export class Taker<T> {
   private readonly host: QueueHost<T>;
@@ -65,9 +67,10 @@ export class Taker<T> {
       if (name === undefined && refusals.length > 0) throw refusals[0];
       if (name === undefined) return undefined;
       const found = await this.readIfDue(name, refusals, signal);
-      const [payload] = found === undefined ? [] : layout.unframe(found.data);
+      if (typeof found === "string") continue;
+      const [payload] = layout.unframe(found.data);
       if (payload !== undefined) return codec.decode(payload);
-      if (found !== undefined) this.items.delete(name);
+      this.items.delete(name);
     }
   }
 
@@ -89,7 +92,7 @@ export class Taker<T> {
     };
     try {
       if (bell === undefined && (await this.update(current, signal))) {
-        const { item } = await this.takeFirst(signal);
+        const { item } = await this.takeFirst(signal, this.missesWorthTrying(signal));
         if (item !== undefined) return { item };
       }
       for (;;) {
@@ -134,16 +137,38 @@ export class Taker<T> {
     }
   }
 
-  /** `hasLost` is true if another client got at least one item first. */
+  /**
+   * How many cached names may prove to be gone before a listing is the cheaper way past them. The queue's Stat shows how
+   * many have gone. It is read beside the first item, and awaited only if that has gone.
+   */
+  private async missesWorthTrying(signal: AbortSignal): Promise<number> {
+    const { known, host } = this;
+    const { size } = this.items;
+    // `update` has just read the Stat of a queue with ranks. Any error comes again in the listing.
+    const stat = host.layout.rank === undefined ? await this.stat(host.path, signal).catch(() => undefined) : known;
+    const added = known && stat && creationsBetween(known, stat);
+    if (stat === undefined || added === undefined) return 0;
+    const gone = size + added - stat.numChildren;
+    return gone > READS_MAX || gone * NAMES_PER_MISS > stat.numChildren ? 0 : READS_MAX;
+  }
+
+  /**
+   * `hasLost` is true if another client got at least one item first.
+   *
+   * @param missesMax - After more items that had gone or were locked, the names are too old, and it gives up.
+   */
   private async takeFirst(
     signal: AbortSignal,
+    missesMax: Promise<number> | number = READS_MAX,
   ): Promise<Taken<T> & { readonly hasLost: boolean; readonly refusals: readonly unknown[] }> {
     const { layout, codec } = this.host;
     const refusals: unknown[] = [];
     const { flag } = this;
     let hasLost = false;
     if (flag.isPaused) return { item: undefined, hasLost, refusals };
-    for (;;) {
+    for (let misses = 0; ; ) {
+      // mutation: take-relists
+      if (misses > 0 && misses > (await missesMax)) return { item: undefined, hasLost: true, refusals };
       const next = this.next();
       if (next.name === undefined) return { item: undefined, dueInMs: next.dueInMs, hasLost, refusals };
       const { name } = next;
@@ -152,7 +177,8 @@ export class Taker<T> {
       // Calls that run at the same time go for different items.
       this.items.delete(name);
       const found = await this.readIfDue(name, refusals, signal);
-      if (found === undefined) continue;
+      if (found === "gone") misses++;
+      if (typeof found === "string") continue;
       const [payload, ...rest] = layout.unframe(found.data);
       const item = payload === undefined ? undefined : { value: codec.decode(payload) };
       const outcome = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal, item, flag);
@@ -166,6 +192,7 @@ export class Taker<T> {
       this.items.add(found.name);
       if (outcome === "queue-changed") return { item: undefined, hasLost, refusals };
       this.locked = new Set([...this.locked, found.name]);
+      misses++;
     }
   }
 
@@ -209,13 +236,13 @@ export class Taker<T> {
     // In a FIFO queue new items go to the end, so the cached names are still the first.
     if (layout.rank === undefined) return true;
     const [stat, locked] = await current(() => Promise.all([this.stat(path, signal), this.locks(undefined, signal)]));
-    const from = creationsBelow(known);
-    const to = stat && creationsBelow(stat);
-    if (stat?.czxid !== known.czxid || from === undefined || to === undefined) return false;
+    const count = stat && creationsBetween(known, stat);
+    if (stat === undefined || count === undefined) return false;
     // Each item that others have taken costs a read, too.
-    if ((to - from) * prefixes.length + items.size + to - from - stat.numChildren > READS_MAX) return false;
+    if (count * prefixes.length + items.size + count - stat.numChildren > READS_MAX) return false;
     // The sequence numbers of the new items are known, and their priorities are probably among those in use.
-    const digits = Array.from({ length: to - from }, (_, at) => String(from + at).padStart(10, "0"));
+    const from = creationsBelow(known) as number;
+    const digits = Array.from({ length: count }, (_, at) => String(from + at).padStart(10, "0"));
     const guesses = digits.flatMap((each) => prefixes.map((prefix) => `${prefix}${each}`));
     const stats = await Promise.all(guesses.map((name) => this.stat(`${path}/${name}`, signal)));
     const added = guesses.filter((_, at) => stats[at] !== undefined);
@@ -227,22 +254,25 @@ export class Taker<T> {
   }
 
   /**
-   * Undefined if the item has gone, is in its backoff or cannot be read. The backlog then knows that, too.
+   * An item is `skipped` if it is in its backoff or cannot be read. The backlog then knows that, or that it has gone.
    *
    * @param refusals - Gets the error of an item that cannot be read. The caller throws it if there is no other item.
    */
-  private async readIfDue(name: string, refusals: unknown[], signal: AbortSignal): Promise<Found | undefined> {
+  private async readIfDue(name: string, refusals: unknown[], signal: AbortSignal): Promise<Found | "gone" | "skipped"> {
     const found = await this.read(name, signal).catch((error) => {
       if (!isItemError(this.host, name, error)) throw error;
       refusals.push(error);
-      return undefined;
+      return "skipped" as const;
     });
-    const notBeforeMs = found?.state?.notBeforeMs ?? 0;
-    if (found === undefined) this.items.delete(name);
+    if (typeof found !== "object") {
+      this.items.delete(name);
+      return found ?? "gone";
+    }
+    const notBeforeMs = found.state?.notBeforeMs ?? 0;
     if (notBeforeMs <= Date.now()) return found;
     this.items.add(name);
     this.items.postpone(name, notBeforeMs);
-    return undefined;
+    return "skipped";
   }
 
   private async read(name: string, signal: AbortSignal): Promise<Found | undefined> {
@@ -306,4 +336,11 @@ export class Taker<T> {
   private stat(path: string, signal: AbortSignal): Promise<Stat | undefined> {
     return retryTransient(this.host.client, signal, () => this.host.client.exists(path, { signal }));
   }
+}
+
+/** How many children a znode has got between two of its Stats. Undefined if that cannot be known. */
+function creationsBetween(earlier: Stat, later: Stat): number | undefined {
+  const from = creationsBelow(earlier);
+  const to = creationsBelow(later);
+  return earlier.czxid !== later.czxid || from === undefined || to === undefined ? undefined : to - from;
 }

@@ -16,7 +16,7 @@ import { detached } from "./async-context.ts";
 import { noteWrite } from "./multi-step-outcome.ts";
 
 /** How long to wait for a reply that is on its way, in milliseconds. */
-const GRACE_MS = 250;
+export const GRACE_MS = 250;
 
 /**
  * Retries `act` after transient failures until it succeeds, or the client has ended. `act` must be safe to run again

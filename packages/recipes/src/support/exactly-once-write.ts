@@ -20,7 +20,7 @@ import {
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./auto-reset-event.ts";
-import { hasEnded, isInterruption, withGrace, withLateSignal } from "./calls.ts";
+import { expectedCodes, hasEnded, isInterruption, withGrace, withLateSignal } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
 import { ABSENT, nextVersion } from "./versions.ts";
 import { abortable } from "./waiting.ts";
@@ -33,6 +33,9 @@ interface Mark {
   version: number;
   session: SessionId | undefined;
 }
+
+/** For the signal of a write that several calls share: the one that replaces it once the write may have been applied. */
+export const inDoubtSignals = new WeakMap<AbortSignal, AbortSignal>();
 
 const PAUSE_MS = 20;
 const PAUSE_MS_MAX = 1000;
@@ -125,7 +128,7 @@ export class OnceWriter {
     const act = async () => {
       await turn;
       checkDeadline(signal);
-      if (!outlastsSignal) return this.commitNow(write, signal, signal);
+      if (!outlastsSignal) return this.commitNow(write, signal, (signal && inDoubtSignals.get(signal)) ?? signal);
       return withLateSignal(signal, this.client.sessionTimeoutMs, (late) => this.commitNow(write, signal, late));
     };
     if (this.calls++ === 0) this.onTurn(false);
@@ -236,7 +239,10 @@ export class OnceWriter {
   private async ensureParent(signal: AbortSignal | undefined): Promise<void> {
     const { client, directory, acl } = this;
     const how = { acl, signal, ordered: false };
+    const container = { ...how, mode: "container", acl: client.containerAcl(acl), expectedCodes } as const;
     try {
+      // The parent is usually there. Whatever is wrong otherwise, the steps below repair or report it.
+      if (await client.create(directory, undefined, container).catch(() => undefined)) return;
       // The directory lies beside a znode that stays, so their parents stay too, and may hold data.
       await client.ensurePath(directory.slice(0, directory.lastIndexOf("/")) || "/", how);
       await client.ensurePath(directory, { ...how, container: true });

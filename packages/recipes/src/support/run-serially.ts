@@ -141,7 +141,12 @@ export function afterEarlierCalls(client: Client, name: string, signal: AbortSig
   return runSerially(client, name, signal, async () => {});
 }
 
+/** The end of the last call with this name; undefined if all have ended. */
+export function lastCall(client: Client, name: string): Promise<unknown> | undefined {
+  return lines.get(client.events)?.get(`${client.chroot}${name}`)?.last;
+}
+
 /** Whether a call with this name has not ended. */
 export function isRunning(client: Client, name: string): boolean {
-  return lines.get(client.events)?.has(`${client.chroot}${name}`) === true;
+  return lastCall(client, name) !== undefined;
 }
