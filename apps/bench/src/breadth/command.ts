@@ -8,7 +8,7 @@ import { progress } from "../report/progress.ts";
 import { layOut } from "../report/table.ts";
 import { describeMachine, machine } from "../system/machine.ts";
 import { countRow, type Effort, type Side, timeRow, withGiven } from "./measure.ts";
-import { CPU_UNIT, cellsOf, figuresOfOutcome, growthOf, HEADING, type Outcome, ratioOf } from "./outcome.ts";
+import { CPU_UNIT, cellsOf, figuresOfOutcome, GROWTH_MAX, growthOf, HEADING, type Outcome, ratioOf } from "./outcome.ts";
 import { PARTS, type Part } from "./parts.ts";
 import type { Counts } from "./relay.ts";
 import { type Closable, nameAt, type Row } from "./row.ts";
@@ -33,14 +33,15 @@ export const BREADTH_FLAGS = {
   peers: peersFlag(),
   rounds: wholeNumber("rounds that count, for each row", 3, 1, 99),
   seconds: seconds("CPU time of all processes in a round of one side", 0.05, 0.01),
-  steady: seconds("longest warm-up of a server, in its CPU time", 30, 0),
+  steady: seconds("longest warm-up of a server, in its CPU time; 0 also skips that of the libraries", 30, 0),
   data: START_FLAGS.data,
   json: START_FLAGS.json,
 };
 type Options = ReturnType<typeof readFlags<typeof BREADTH_FLAGS>>;
 
-/** Short rounds are cheap and rough. A row that they do not show ahead is measured again in rounds so much longer. */
-const SECOND_LOOK = 5;
+/** Short rounds are cheap and rough. A row that seems to be behind or to grow is measured again, in longer rounds. */
+const SECOND_LOOK = { ratio: 1.2, length: 5 };
+const WARM_UP: Effort = { roundMs: 400, rounds: 3 };
 
 export async function breadth(words: readonly string[]): Promise<number> {
   const options = readFlags(words, BREADTH_FLAGS);
@@ -86,6 +87,7 @@ async function measurePart(part: Part, cases: readonly Case[], options: Options)
   };
   try {
     const sides = await part.open({ ...options, later });
+    await warmUp(part, sides, options);
     const effort = part.isCold
       ? { roundMs: 0, rounds: 1 }
       : { roundMs: 1000 * options.seconds, rounds: options.rounds };
@@ -111,22 +113,33 @@ async function measureCase({ name, row, size }: Case, sides: readonly Side[], ef
     const rounds = await timeRow(row, size, paths, sides, effort);
     return figuresOf([rounds.map((values) => ({ name, unit: CPU_UNIT, better: "less", values }))])[0] as Figure;
   };
-
-  const { cpu, counts } = await withGiven(row, size, sides, async (paths) => {
-    const first = await time(size, paths, sides, effort);
-    const longer = { roundMs: SECOND_LOOK * effort.roundMs, rounds: Math.max(3, effort.rounds) };
-    const cpu = (ratioOf(first) ?? 0) > 1 ? await time(size, paths, sides, longer) : first;
-    const counts: Counts[] = [];
-    for (const [at, side] of row.isUncounted ? [] : sides.entries()) {
-      counts.push(await countRow(row, size, paths[at] as string, side));
-    }
-    return { cpu, counts };
-  });
-  const outcome = { cpu, ...(counts.length > 0 && { counts }), ...(row.buys !== undefined && { buys: row.buys }) };
-  if (size < 10 * row.sizes[0] || effort.roundMs === 0) return outcome;
-
   const ours = sides.slice(-1);
   const tenth = Math.round(size / 10);
-  const { values } = await withGiven(row, tenth, ours, (paths) => time(tenth, paths, ours, effort));
-  return { ...outcome, growth: growthOf(cpu.values.at(-1) as number, values[0] as number, row.isLinear) };
+  const hasGrowth = tenth >= row.sizes[0] && effort.roundMs > 0;
+  const base = hasGrowth && (await withGiven(row, tenth, ours, (paths) => time(tenth, paths, ours, effort)));
+  const outcomeOf = (cpu: Figure): Outcome => ({
+    cpu,
+    ...(base && { growth: growthOf(cpu.values.at(-1) as number, base.values[0] as number, row.isLinear) }),
+    ...(row.buys !== undefined && { buys: row.buys }),
+  });
+
+  return withGiven(row, size, sides, async (paths) => {
+    const first = outcomeOf(await time(size, paths, sides, effort));
+    const isDoubtful = (ratioOf(first.cpu) ?? 0) > SECOND_LOOK.ratio || (first.growth ?? 0) > GROWTH_MAX;
+    const longer = { roundMs: SECOND_LOOK.length * effort.roundMs, rounds: Math.max(3, effort.rounds) };
+    const outcome = isDoubtful ? outcomeOf(await time(size, paths, sides, longer)) : first;
+    if (row.isUncounted) return outcome;
+    const counts: Counts[] = [];
+    for (const [at, side] of sides.entries()) counts.push(await countRow(row, size, paths[at] as string, side));
+    return { ...outcome, counts };
+  });
+}
+
+/** Runs the code that most rows share, in the libraries and in their server. */
+async function warmUp(part: Part, sides: readonly Side[], { steady }: Options): Promise<void> {
+  for (const row of part.rows.filter(({ name }) => steady > 0 && part.warmUp?.includes(name))) {
+    progress(`warming up with ${row.name}`);
+    const [size] = row.sizes;
+    await withGiven(row, size, sides, (paths) => timeRow(row, size, paths, sides, WARM_UP));
+  }
 }

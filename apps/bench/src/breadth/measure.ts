@@ -94,6 +94,8 @@ export async function timeRow(
 
 /** Lengthens the rounds until two have been long enough. Resolves to the repetitions of a round. */
 async function warmUp(side: Side, roundMs: number): Promise<number> {
+  // The first call loads code and creates parents.
+  await round(side, 1);
   let repeats = 1;
   for (let long = 0; long < 2; ) {
     const { totalMs } = await round(side, repeats);

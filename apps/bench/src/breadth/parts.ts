@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { freePort } from "@rookery/testkit/ports";
 import { type Command, outputOf } from "@rookery/testkit/process";
-import { rookery, rookeryCommand } from "@rookery/testkit/server";
+import { ROOKERY_MAIN, rookery, rookeryCommand } from "@rookery/testkit/server";
 import { zookeeper } from "@rookery/testkit/zookeeper";
 import { curatorJars } from "../load/lock-client.ts";
 import { peersOf } from "../peers/peers.ts";
@@ -21,7 +21,7 @@ import { RECIPE_ROWS } from "./rows/recipes.ts";
 import { SERVER_ROWS } from "./rows/server.ts";
 import { secureRows } from "./rows/server-secure.ts";
 import { Shells, shellRows } from "./rows/shell.ts";
-import { type Later, openVenue, sideOf, warmServer } from "./sides.ts";
+import { GC_ON_MAIN_THREAD, type Later, openVenue, sideOf, warmServer } from "./sides.ts";
 
 export interface Opening {
   /** The servers, as `--peers` names them. Without "zookeeper", no part has a peer. */
@@ -34,26 +34,50 @@ export interface Opening {
 
 export interface Part {
   readonly rows: readonly Row[];
+  readonly peer: string;
   /** Whether each repetition starts a program. One round then suffices, and nothing can be warmed. */
   readonly isCold?: boolean;
+  /** The names of rows that run for a while before any is measured. */
+  readonly warmUp?: readonly string[];
   open(opening: Opening): Promise<Side[]>;
 }
 
 const HEAP = "1000m";
 const LARGE_REPLIES = "-Djute.maxbuffer=16000000";
+const CALLS = ["set, # in flight", "get of # B"];
 
 export const PARTS = {
-  server: { rows: SERVER_ROWS, open: openServers },
-  secure: { rows: secureRows({ port: 0, context: createSecureContext }), open: openSecureServers },
-  client: { rows: CLIENT_ROWS, open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()) },
-  npm: { rows: SHARED_ROWS, open: (opening) => openWorkers(opening, npmWorker, nodeWorker()) },
+  server: {
+    peer: "ZooKeeper",
+ rows: SERVER_ROWS, open: openServers },
+  secure: {
+    peer: "ZooKeeper",
+ rows: secureRows({ port: 0, context: createSecureContext }), open: openSecureServers },
+  client: {
+    peer: "Java client",
+ rows: CLIENT_ROWS, warmUp: CALLS, open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()) },
+  npm: {
+    peer: "node-zookeeper-client",
+ rows: SHARED_ROWS, warmUp: CALLS, open: (opening) => openWorkers(opening, npmWorker, nodeWorker()) },
   "drop-in": {
+    peer: "node-zookeeper-client",
+
     rows: SHARED_ROWS.filter(({ name }) => !name.includes("listChildren")),
+    warmUp: CALLS,
     open: (opening) => openWorkers(opening, npmWorker, nodeWorker("@rookery/node-zookeeper-client")),
   },
-  recipes: { rows: RECIPE_ROWS, open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()) },
-  shell: { rows: shellRows({ async run() {} }), open: openShells },
-  programs: { rows: programRows({ server: () => [""] }), isCold: true, open: openPrograms },
+  recipes: {
+    peer: "Curator",
+
+    rows: RECIPE_ROWS,
+    warmUp: ["Mutex, # callers of one client", "Queue.take from a backlog of #", "TreeCache loads #"],
+    open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()) },
+  shell: {
+    peer: "zkCli",
+ rows: shellRows({ async run() {} }), warmUp: ["create and delete of # B", "ls -R of #"], open: openShells },
+  programs: {
+    peer: "ZooKeeper's tools",
+ rows: programRows({ server: () => [""] }), isCold: true, open: openPrograms },
 } as const satisfies Readonly<Record<string, Part>>;
 
 async function openServers({ peers, data, steady, later }: Opening): Promise<Side[]> {
@@ -117,7 +141,7 @@ async function openWorkers(
 }
 
 function nodeWorker(...library: readonly string[]): Command {
-  return [process.execPath, fileURLToPath(new URL("breadth-worker.js", import.meta.url)), ...library];
+  return [process.execPath, GC_ON_MAIN_THREAD, fileURLToPath(new URL("breadth-worker.js", import.meta.url)), ...library];
 }
 
 async function npmWorker(): Promise<Command> {
@@ -130,7 +154,7 @@ async function curatorWorker(): Promise<Command> {
 }
 
 async function openShells({ peers, data, later }: Opening): Promise<Side[]> {
-  const ours = rookeryCommand(["shell"]);
+  const ours: Command = [process.execPath, GC_ON_MAIN_THREAD, ROOKERY_MAIN, "shell"];
   const commands = peers.includes("zookeeper") ? [(await toolsOfZooKeeper()).java("ZooKeeperMain"), ours] : [ours];
   const venue = await openVenue(later, data);
   return commands.map((command) => sideOf(venue, shellPlayer(command, later), "player"));

@@ -70,11 +70,14 @@ export class LocalPlayer implements Player {
   }
 }
 
+/** It only catches a hang. Counting takes long on a busy machine. */
+const ANSWER_MS = 600_000;
+
 export function startWorker(command: Command): Player {
   const child = start(command);
   const ask = async (...fields: readonly (string | number)[]) => {
     child.write(`${fields.join("\t")}\n`);
-    const [, outcome, text] = await child.waitFor(/^(done|failed) (.*)\n/m);
+    const [, outcome, text] = await child.waitFor(/^(done|failed) (.*)\n/m, { timeoutMs: ANSWER_MS });
     if (outcome === "failed") throw new Error(text);
     return Number(text);
   };

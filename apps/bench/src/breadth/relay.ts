@@ -5,7 +5,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { setImmediate as nextIteration } from "node:timers/promises";
+import { setImmediate as nextIteration, setTimeout as sleep } from "node:timers/promises";
 import { FrameSplitter, Xid } from "@rookery/protocol/client";
 import { RawClient } from "@rookery/testkit/client";
 import { HOST } from "@rookery/testkit/ports";
@@ -158,6 +158,8 @@ export class Relay {
       const isQuiet = links.every((link) => link.replies.isEmpty && link.requests.isEmpty);
       for (const link of links) link.deliver();
       if (wasOver && isQuiet) return;
+      // The clients wait for a timer.
+      if (isQuiet && !isOver()) await sleep(1);
     }
   }
 

@@ -3,7 +3,7 @@ import { OpCode } from "@rookery/protocol/client";
 import { type Server, type ServerOptions, startServer } from "@rookery/testkit/server";
 import { progress } from "../report/progress.ts";
 import { makeDirectory } from "../system/processes.ts";
-import { cpuBetween, endedChildrenMs, Usage } from "../system/usage.ts";
+import { cpuBetween, endedChildrenMs, JVM_COMPILERS, Usage } from "../system/usage.ts";
 import { openSetup, SESSION_TIMEOUT_MS } from "./fixtures.ts";
 import type { Contestant, Side } from "./measure.ts";
 import type { Player } from "./players.ts";
@@ -32,6 +32,9 @@ export interface Venue extends Omit<Contestant, "player"> {
 const SETTINGS = { maxSessionTimeout: SESSION_TIMEOUT_MS, extendedTypesEnabled: true, enforceQuota: true };
 /** The short rounds warm a JVM further, so this is less strict than `COLD_SHARE`. */
 const WARM_SHARE = 0.1;
+/** With this flag, V8's own threads do nothing but compile. A server runs without it, so all its threads count. */
+export const GC_ON_MAIN_THREAD = "--single-threaded-gc";
+const PLAYER_COMPILERS = new RegExp(`${JVM_COMPILERS.source}|V8Worker`);
 const WARM_TURN_MS = 1000;
 const WARM_TURNS_MIN = 3;
 
@@ -47,18 +50,15 @@ export async function openVenue(later: Later, data: string | undefined, options:
 export function sideOf(venue: Venue, player: Player, whose: "server" | "player" | "children"): Side {
   const server = [venue.server.process.pid];
   const measured = () => ({ server, player: player.pids(), children: [] })[whose];
-  const measuredMs = whose === "children" ? endedChildrenMs : meterOf(measured);
+  const measuredMs = whose === "children" ? endedChildrenMs : meterOf(measured, whose === "player" ? PLAYER_COMPILERS : JVM_COMPILERS);
   const othersMs = meterOf(() => (whose === "player" ? server : []));
   return { ...venue, player, measured, measuredMs, othersMs };
 }
 
-/** Without the JVM's compilers, whose work would end if a row ran for longer. */
-function meterOf(pids: () => readonly number[]): () => number {
+/** Without the threads that only compile, whose work would end if a row ran for longer. */
+function meterOf(pids: () => readonly number[], compilers = JVM_COMPILERS): () => number {
   const usage = new Usage(pids);
-  return () => {
-    const { processMs, compilerShare } = cpuBetween(new Map(), usage.sample());
-    return processMs * (1 - compilerShare);
-  };
+  return () => [...usage.sample().values()].reduce((ms, { name, runMs }) => (compilers.test(name) ? ms : ms + runMs), 0);
 }
 
 /** Sends common requests until the server has little left to compile, or has used so many seconds of CPU time. */

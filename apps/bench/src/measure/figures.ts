@@ -70,7 +70,7 @@ export function alwaysWorse(starts: readonly (readonly Reading[])[], margin: num
   return figuresOf(starts, margin, 1).filter(({ verdict }) => verdict === "worse");
 }
 
-function median(samples: readonly number[]): number {
+export function median(samples: readonly number[]): number {
   const sorted = samples.toSorted((a, b) => a - b);
   return ((sorted[(sorted.length - 1) >> 1] ?? Number.NaN) + (sorted[sorted.length >> 1] ?? Number.NaN)) / 2;
 }

@@ -17,6 +17,7 @@ export const HEADINGS: Readonly<Record<PartName, string>> = {
   locks: "Curator's lock, and watches",
   zoneLocks: "Curator's lock, and watches, across zones",
   node: "Locks in Node",
+  breadth: "Every operation, recipe and command",
 };
 
 const WIDTH = 760;

@@ -1,5 +1,6 @@
 /** The generated parts of the benchmarks page and of the README. */
 import { amount, markdownTable, rowsOf, verdictText } from "../report/table.ts";
+import { breadthTables } from "./breadth.ts";
 import { chartOf, HEADINGS } from "./chart.ts";
 import { PARTS, type PartName, type Results } from "./results.ts";
 
@@ -24,6 +25,7 @@ export function withResults(page: string, results: Results): string {
     const part = results[name as PartName];
     if (part === undefined) return "Not measured yet.";
     const command = `\`pnpm bench ${part.command}\``;
+    if (name === "breadth") return `${breadthTables(part.figures)}\n\n${command}`;
     if (part.figures.every(({ values }) => values.length === 1)) {
       const rows = rowsOf(part.figures).map((row) => row.slice(0, 3));
       return `${table(["", "", "Rookery"], rows, 2)}\n\n${command}`;

@@ -29,7 +29,7 @@ export interface Cpu {
 
 /** Above this {@link Cpu.compilerShare}, ZooKeeper is not warm, and its cost says little. */
 export const COLD_SHARE = 0.03;
-const COMPILER = /^C[12] Compiler/;
+export const JVM_COMPILERS = /^C[12] Compiler/;
 
 export function cpuBetween(before: Threads, after: Threads): Cpu {
   const used = [...after].map(([id, { name, runMs, waitMs }]) => {
@@ -37,7 +37,7 @@ export function cpuBetween(before: Threads, after: Threads): Cpu {
     return { name, runMs: runMs - (earlier?.runMs ?? 0), waitMs: waitMs - (earlier?.waitMs ?? 0) };
   });
   const sum = (threads: readonly Scheduled[]) => threads.reduce((total, { runMs }) => total + runMs, 0);
-  const working = used.filter(({ name }) => !COMPILER.test(name)).sort((a, b) => b.runMs - a.runMs);
+  const working = used.filter(({ name }) => !JVM_COMPILERS.test(name)).sort((a, b) => b.runMs - a.runMs);
   const [busiest = { name: "", runMs: 0, waitMs: 0 }] = working;
   return {
     processMs: sum(used),
@@ -55,12 +55,16 @@ export function scheduled(directory: string): Scheduled {
 }
 
 /** A process that never rests is not waited for longer. */
-const IDLE_WAIT_MS = 2000;
+const IDLE_WAIT_MS = 10_000;
+/** On a busy machine, frequent polls would take the core from the process that they wait for. */
+const IDLE_PAUSE_MS_MAX = 16;
 
 /** Resolves when no thread of these processes can run, except the JVM's compilers. That has no event, so it polls. */
 export async function untilIdle(pids: readonly number[]): Promise<void> {
   const deadline = performance.now() + IDLE_WAIT_MS;
-  while (pids.some(isRunnable) && performance.now() < deadline) await sleep(1);
+  for (let pauseMs = 1; pids.some(isRunnable) && performance.now() < deadline; pauseMs *= 2) {
+    await sleep(Math.min(pauseMs, IDLE_PAUSE_MS_MAX));
+  }
 }
 
 function isRunnable(pid: number): boolean {
@@ -68,7 +72,7 @@ function isRunnable(pid: number): boolean {
     try {
       const [, name = "", state] =
         /^\d+ \((.*)\) (\w)/s.exec(readFileSync(`/proc/${pid}/task/${id}/stat`, "latin1")) ?? [];
-      return state === "R" && !COMPILER.test(name);
+      return state === "R" && !JVM_COMPILERS.test(name);
     } catch {
       return false; // The thread has just ended.
     }

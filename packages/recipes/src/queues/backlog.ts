@@ -21,6 +21,8 @@ interface Entry {
   lossCount: number;
   /** How often a server has refused this consumer a request about it. */
   refusalCount: number;
+  /** The number of the last listing that had it. */
+  listing: number;
 }
 
 /** The first item that can be taken, or else how long it takes until one can. */
@@ -30,8 +32,9 @@ export class Backlog {
   private readonly layout: Layout;
   /** In reverse order, so that the next item is cheap to remove. */
   private entries: Entry[] = [];
-  private byName = new Map<string, Entry>();
+  private readonly byName = new Map<string, Entry>();
   private orderMax = 0;
+  private listings = 0;
 
   constructor(layout: Layout) {
     this.layout = layout;
@@ -47,9 +50,26 @@ export class Backlog {
 
   /** Replaces the items with those among `children`. What is known of the items that stay is kept. */
   reset(children: readonly string[]): void {
-    const names = children.filter((name) => this.has(name) || isItem(this.layout, name));
-    this.entries = names.map((name) => this.byName.get(name) ?? this.entryOf(name)).sort((a, b) => compare(b, a));
-    this.byName = new Map(this.entries.map((entry) => [entry.name, entry]));
+    const listing = ++this.listings;
+    const added: Entry[] = [];
+    let kept = 0;
+    for (const name of children) {
+      const entry = this.byName.get(name);
+      if (entry === undefined) {
+        if (isItem(this.layout, name)) added.push(this.entryOf(name));
+      } else {
+        entry.listing = listing;
+        kept++;
+      }
+    }
+    if (kept === this.entries.length && added.length === 0) return;
+    const staying: Entry[] = [];
+    for (const entry of this.entries) {
+      if (entry.listing === listing) staying.push(entry);
+      else this.byName.delete(entry.name);
+    }
+    for (const entry of added) this.byName.set(entry.name, entry);
+    this.entries = added.length === 0 ? staying : staying.concat(added).sort((a, b) => compare(b, a));
   }
 
   /** Does nothing if the name is known, or is not that of an item. */
@@ -122,6 +142,7 @@ export class Backlog {
       pauseEndMs: 0,
       lossCount: 0,
       refusalCount: 0,
+      listing: this.listings,
     };
   }
 

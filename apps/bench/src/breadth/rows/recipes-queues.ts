@@ -135,13 +135,13 @@ export const QUEUE_ROWS: readonly Row[] = [
       return inTurn(() => Promise.all([queue.offer(SMALL), queue.take()]));
     },
   ),
-  withClient("Queue.consume, for each of # items", { sizes: [10, 500] }, (zk, stage) => draining(stage, [zk])),
-  withClient("Queue.consume with concurrency 32, for each of # items", { sizes: [10, 500] }, (zk, stage) =>
+  withClient("Queue.consume, for each of # items", { sizes: [10, 200] }, (zk, stage) => draining(stage, [zk])),
+  withClient("Queue.consume with concurrency 32, for each of # items", { sizes: [10, 200] }, (zk, stage) =>
     draining(stage, [zk], 32),
   ),
   {
     name: `Queue.consume by ${CLIENTS} clients, for each of # items`,
-    sizes: [20, 200],
+    sizes: [10, 100],
     varies: "consumers that meet pause for a random time",
     prepare: async (stage) => draining(stage, await clientsOf(stage, CLIENTS)),
   },

@@ -1,0 +1,1 @@
+../../../tools/interop/recipes/pom.xml
