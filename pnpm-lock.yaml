@@ -1042,6 +1042,9 @@ importers:
         specifier: workspace:*
         version: link:../tree
     devDependencies:
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

@@ -1,12 +1,14 @@
 /** The znodes and sessions in a backup. */
-import { StoredState, TABLE } from "@rookery/tree/internal";
+import { ACL_LISTS, aclListIn, sessionOfRow, TABLE, znodeReader } from "@rookery/tree/internal";
 import { BackupError, type Contents } from "@rookery/zookeeper-files";
+import { Lookup, PathQueue, type Scratch } from "@rookery/zookeeper-files/internal";
 import { readBlocks } from "./format.ts";
 import type { Part } from "./restore.ts";
 
 /** Reads a full backup in two passes, because znodes refer to ACLs that are stored after them. */
-export async function contentsOfBackup({ name, open }: Part): Promise<Contents> {
-  const state = new StoredState();
+export async function contentsOfBackup(scratch: Scratch, { name, open }: Part): Promise<Contents> {
+  const sessions = new Map<bigint, number>();
+  const lists = new Lookup(scratch);
   for await (const block of readBlocks(open(), name)) {
     if (block.type === "head" && block.head.kind !== "full") {
       throw new BackupError(
@@ -15,12 +17,17 @@ export async function contentsOfBackup({ name, open }: Part): Promise<Contents> 
       );
     }
     if (block.type !== "rows") continue;
-    for (const { table, key, value } of block.rows) state.learn(table, key, value as Uint8Array);
+    for (const { table, key, value } of block.rows) {
+      if (table === TABLE.session) sessions.set(...sessionOfRow(key, value as Uint8Array));
+      if (table !== TABLE.acl || key[0] !== ACL_LISTS.from[0]) continue;
+      const { id, bytes } = aclListIn(key, value as Uint8Array);
+      lists.add(`${id}`, bytes);
+    }
   }
   return {
-    sessions: state.sessions,
+    sessions,
     async *znodes() {
-      const znodeOf = state.znodeReader();
+      const znodeOf = znodeReader(new PathQueue(scratch), (id) => lists.get(`${id}`)[0]);
       for await (const block of readBlocks(open(), name)) {
         if (block.type !== "rows") continue;
         for (const { table, key, value } of block.rows) {

@@ -8,6 +8,9 @@ import {
   digestOfContents,
   fromZooKeeper,
   LogTail,
+  Scratch,
+  spoolTree,
+  spoolZooKeeper,
   transactionBehind,
   writeSnapshot,
 } from "@rookery/zookeeper-files/internal";
@@ -15,6 +18,8 @@ import { describe, expect, it, vi } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
 import { describeZnode } from "./describe.ts";
 import { importTree, installTree, replaceTree } from "./import.ts";
+
+const spooled = (tree: ZkTree) => spoolTree(new Scratch(), tree);
 
 /** Data of ZooKeeper 3.9.5, with its digests. The zxids go from 1 to 14. */
 const GOLDEN = fileURLToPath(new URL("../../zookeeper-files/test/golden/version-2", import.meta.url));
@@ -96,7 +101,7 @@ describe("a root's ACL that no operator has set", () => {
     "a root's ACL stays unconfirmed through an export, an import, a snapshot and a restore: %i",
     async (aversion) => {
       const engine = openEngine();
-      await replaceTree(engine, await snapshotWith(aversion));
+      await replaceTree(engine, await spooled(await snapshotWith(aversion)));
       expect(unconfirmedRootIn(engine.state)).toBe(aversion);
       await engine.close();
     },
@@ -111,13 +116,13 @@ describe("a root's ACL that no operator has set", () => {
     await engine.state.commit(changes, applied);
     const { tree } = await readZooKeeper({ dataDir: GOLDEN });
     tree.sessions.set(id, 10_000);
-    await replaceTree(engine, tree);
+    await replaceTree(engine, await spooled(tree));
     expect(new Tree(engine.state, { cacheBytesMax: 1 << 20 }).sessions.get(id)?.passwordHash).toEqual(hash);
   });
 
   it("a takeover counts the root's ACL as ZooKeeper's own, since all servers must agree", async () => {
     const engine = openEngine();
-    await installTree(engine, await snapshotWith(1));
+    await installTree(engine, await spooled(await snapshotWith(1)));
     expect(unconfirmedRootIn(engine.state)).toBeUndefined();
     await engine.close();
   });
@@ -125,7 +130,7 @@ describe("a root's ACL that no operator has set", () => {
 
 describe("ZooKeeper's transactions as entries", () => {
   it("ZooKeeper's transactions lead from an import at any zxid to the final tree, matching each digest", async () => {
-    const described = async ({ znodes }: ReturnType<typeof contentsOfState>) => {
+    const described = async ({ znodes }: ReturnType<typeof contentsOfZooKeeper>) => {
       const all = [];
       for await (const znode of znodes()) all.push(describeZnode(znode));
       return all.sort((a, b) => (a.path < b.path ? -1 : 1));
@@ -134,7 +139,7 @@ describe("ZooKeeper's transactions as entries", () => {
     expect(late.isDigestRight).toBe(true);
     for (let until = 1n; until <= 14n; until++) {
       await using engine = openEngine();
-      await installTree(engine, (await readZooKeeper({ dataDir: GOLDEN, until })).tree);
+      await installTree(engine, (await spoolZooKeeper(new Scratch(), { dataDir: GOLDEN, until })).tree);
       const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
       const first = engine.state.snapshot();
       let sum = await digestOfContents(contentsOfState(first));

@@ -1,8 +1,17 @@
 /** Puts the data of a ZooKeeper server into a storage engine. Sessions and every Stat stay as they were. */
 import { GENESIS_ROW, writeEpochs } from "@rookery/consensus/internal";
-import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
-import { passwordHashesIn, rowsOfState } from "@rookery/tree/internal";
+import { chainOf, type LogPosition, type StateChange, type StorageEngine } from "@rookery/storage";
+import { type NewState, passwordHashesIn, type RowSorter, rowsOfState } from "@rookery/tree/internal";
 import type { ZkTree } from "@rookery/zookeeper-files";
+import {
+  keyOfBytes,
+  NO_STEPS,
+  Scratch,
+  Sorter,
+  type SpooledTree,
+  type Steps,
+  spoolTree,
+} from "@rookery/zookeeper-files/internal";
 import { beginIncarnation, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { positionOf } from "./positions.ts";
 import { putRows } from "./restore.ts";
@@ -22,7 +31,19 @@ export async function importTree(
   onProgress: (bytes: number) => void = () => {},
   clock: Clock = SYSTEM_CLOCK,
 ): Promise<LogPosition> {
-  const position = await installAtItsZxid(engine, tree, onProgress);
+  using scratch = new Scratch();
+  return await importSpooled(engine, await spoolTree(scratch, tree), epoch, () => onProgress, clock);
+}
+
+/** As {@link importTree}, of a tree on disk. */
+export async function importSpooled(
+  engine: StorageEngine,
+  tree: SpooledTree,
+  epoch: number,
+  steps: Steps = NO_STEPS,
+  clock: Clock = SYSTEM_CLOCK,
+): Promise<LogPosition> {
+  const position = await installAtItsZxid(engine, tree, tree.unconfirmedRoot, steps);
   await beginIncarnation(engine, Math.max(epoch, position.epoch), clock);
   return position;
 }
@@ -31,19 +52,16 @@ export async function importTree(
  * Puts the data into an empty engine, and opens no epoch. State and position follow from the tree alone, whichever
  * files it was read from. So ZooKeeper's later transactions make the same log on every server.
  */
-export async function installTree(
-  engine: StorageEngine,
-  { root, sessions, zxid }: ZkTree | ImportedTree,
-  onProgress: (bytes: number) => void = () => {},
-): Promise<LogPosition> {
+export function installTree(engine: StorageEngine, tree: SpooledTree, steps: Steps = NO_STEPS): Promise<LogPosition> {
   // ZooKeeper does not keep `unconfirmedRoot`, so the files of its servers may disagree about it.
-  return installAtItsZxid(engine, { root, sessions, zxid, unconfirmedRoot: undefined }, onProgress);
+  return installAtItsZxid(engine, tree, undefined, steps);
 }
 
 async function installAtItsZxid(
   engine: StorageEngine,
-  tree: ImportedTree,
-  onProgress: (bytes: number) => void,
+  tree: SpooledTree,
+  unconfirmedRoot: number | undefined,
+  steps: Steps,
 ): Promise<LogPosition> {
   const { zxid } = tree;
   const last = { epoch: Number(zxid >> 32n), counter: Number(zxid & 0xffff_ffffn) };
@@ -53,7 +71,7 @@ async function installAtItsZxid(
   const index = lastEpoch === 0 ? counter : counter + 1;
   const epochs = lastEpoch === 0 ? [GENESIS_ROW] : [{ epoch: lastEpoch, leader: 0, startIndex: 1 }];
   const position = positionAt(index, lastEpoch, counter);
-  await install(engine, tree, position, epochs, onProgress);
+  await install(engine, tree, { unconfirmedRoot, consensus: writeEpochs(epochs) }, position, steps);
   return position;
 }
 
@@ -63,7 +81,7 @@ async function installAtItsZxid(
  */
 export async function replaceTree(
   engine: StorageEngine,
-  tree: ZkTree | ImportedTree,
+  tree: SpooledTree,
   clock: Clock = SYSTEM_CLOCK,
 ): Promise<void> {
   const { log, meta } = engine;
@@ -72,9 +90,10 @@ export async function replaceTree(
   await engine.writeMeta({ ...meta, acceptedEpoch: epoch, acceptedLeader: 0 });
   const index = log.last.index + 1;
   // ZooKeeper's files have no passwords, so the sessions that are still open keep theirs from the replaced data.
-  const { root, sessions, unconfirmedRoot }: ImportedTree = tree;
-  const state = { root, sessions, unconfirmedRoot, passwordHashes: passwordHashesIn(engine.state) };
-  await install(engine, state, positionAt(index, epoch, 0), [{ epoch, leader: 0, startIndex: index }], () => {});
+  const passwordHashes = passwordHashesIn(engine.state);
+  const consensus = writeEpochs([{ epoch, leader: 0, startIndex: index }]);
+  const rest = { unconfirmedRoot: tree.unconfirmedRoot, passwordHashes, consensus };
+  await install(engine, tree, rest, positionAt(index, epoch, 0), NO_STEPS);
 }
 
 function positionAt(index: number, epoch: number, counter: number): LogPosition {
@@ -84,37 +103,59 @@ function positionAt(index: number, epoch: number, counter: number): LogPosition 
 
 async function install(
   engine: StorageEngine,
-  { root, sessions, unconfirmedRoot, passwordHashes }: Omit<Parameters<typeof rowsOfState>[0], "consensus">,
+  tree: SpooledTree,
+  rest: Pick<NewState, "consensus" | "passwordHashes" | "unconfirmedRoot">,
   position: LogPosition,
-  epochs: Parameters<typeof writeEpochs>[0],
-  onProgress: (bytes: number) => void,
+  steps: Steps,
 ): Promise<void> {
+  const { sessions, totals, listCount } = tree;
+  const znodes = () => tree.znodes(steps, "writing");
+  const state = { ...rest, sessions, totals, listCount, znodes, lists: () => tree.lists() };
   const installation = await engine.install(position);
+  let writing: Promise<unknown> = Promise.resolve();
   try {
-    // Installs the rows in chunks, so that a large tree is never all in memory.
-    let chunk = [];
-    let bytes = 0;
-    for (const row of rowsOfState({
-      root,
-      sessions,
-      passwordHashes,
-      unconfirmedRoot,
-      consensus: writeEpochs(epochs),
-    })) {
-      chunk.push(row);
-      bytes += row.key.length + (row.value?.length ?? 0);
-      if (bytes < CHUNK_BYTES) continue;
-      onProgress(await putRows(installation, chunk));
-      chunk = [];
-      bytes = 0;
+    for (const chunk of inChunks(rowsOfState(state, rowSorter(tree.scratch)))) {
+      // The engine's thread writes one chunk while the next one is made.
+      await writing;
+      writing = putRows(installation, chunk);
+      writing.catch(() => {});
+      await new Promise(setImmediate);
     }
-    onProgress(await putRows(installation, chunk));
+    await writing;
     await installation.finish();
     await useNewestFormat(engine);
   } catch (error) {
+    await writing.catch(() => {});
     await installation.abort().catch(() => {});
     throw error;
   }
 }
 
 const CHUNK_BYTES = 512 * 1024;
+
+function* inChunks(rows: Iterable<StateChange>): Generator<StateChange[], void> {
+  let chunk = [];
+  let bytes = 0;
+  for (const row of rows) {
+    chunk.push(row);
+    bytes += row.key.length + (row.value?.length ?? 0);
+    if (bytes < CHUNK_BYTES) continue;
+    yield chunk;
+    chunk = [];
+    bytes = 0;
+  }
+  yield chunk;
+}
+
+function rowSorter(scratch: Scratch): RowSorter {
+  const sorter = new Sorter(scratch);
+  return {
+    add: (table, key, value) => sorter.add(String.fromCharCode(table) + keyOfBytes(key), value),
+    *sorted() {
+      for (const rows = sorter.sorted(); rows.top !== undefined; rows.advance()) {
+        const { key } = rows.top;
+        yield { table: key.charCodeAt(0), key: Buffer.from(key.slice(1), "latin1"), value: rows.top.value() };
+      }
+    },
+  };
+}

@@ -1,12 +1,15 @@
 import { FORMAT } from "@rookery/protocol/internal/peer";
 import { Tree } from "@rookery/tree";
 import { ZkTree } from "@rookery/zookeeper-files";
+import { Scratch, spoolTree } from "@rookery/zookeeper-files/internal";
 import { describe, expect, it } from "vitest";
 import { bytesOf, openEngine, partOf, startWorld } from "../test/world.ts";
 import { importTree, replaceTree } from "./import.ts";
 import { type Clock, firstEpoch } from "./incarnation.ts";
 import { restore } from "./restore.ts";
 import { takeFull } from "./take.ts";
+
+const spooled = (tree: ZkTree) => spoolTree(new Scratch(), tree);
 
 /** A fake clock that advances only during a wait. */
 class OwnClock implements Clock {
@@ -54,7 +57,7 @@ describe("a new incarnation of the data", { timeout: 120_000 }, () => {
     let highest = engine.meta.acceptedEpoch;
     for (const passedMs of [1000, 0, -86_400_000]) {
       clock.ms += passedMs;
-      await replaceTree(engine, new ZkTree(), clock);
+      await replaceTree(engine, await spooled(new ZkTree()), clock);
       expect(engine.meta.acceptedEpoch).toBeGreaterThan(highest);
       expect(engine.state.applied.epoch).toBe(engine.meta.acceptedEpoch);
       highest = engine.meta.acceptedEpoch;

@@ -1,18 +1,23 @@
 /** For other packages of Rookery only; it has no compatibility guarantee. */
 
-export {
-  contentsOfZooKeeper,
-  readSnapshot,
-  readZooKeeper,
-  writeTree,
-  type ZooKeeperRange,
-} from "@rookery/zookeeper-files";
+export { countersIn } from "@rookery/tree/internal";
+export type { ZooKeeperRange } from "@rookery/zookeeper-files";
 export {
   checkSnapshot,
   contentsOfState,
   EPOCH_FILES,
+  Journal,
+  loadSnapshot,
   readLog,
+  Scratch,
+  Sorter,
+  type SpooledTree,
+  type Steps,
+  snapshotBytesOf,
+  spoolSnapshot,
+  spoolZooKeeper,
   writeSnapshot,
+  writeSpooled,
   zxidOf,
   zxidText,
 } from "@rookery/zookeeper-files/internal";
@@ -22,7 +27,7 @@ export { entriesOfDirectory } from "./directory/entries.ts";
 export { compressed } from "./directory/packing.ts";
 export { verifyDirectory } from "./directory/verify-directory.ts";
 export { readBlocks } from "./format.ts";
-export { installTree, replaceTree } from "./import.ts";
+export { importSpooled, installTree, replaceTree } from "./import.ts";
 export { firstEpoch } from "./incarnation.ts";
 export { isSuccessor } from "./lineage.ts";
 export { applyEpochStart, replay } from "./replay.ts";

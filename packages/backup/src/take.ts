@@ -11,9 +11,9 @@ import {
 } from "@rookery/storage";
 import { clusterIdOf, KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { STATE_TABLES } from "@rookery/tree";
-import { decodeTransaction } from "@rookery/tree/internal";
+import { decodeTransaction, STAT, TABLE } from "@rookery/tree/internal";
 import { BackupError } from "@rookery/zookeeper-files";
-import { contentsOfState } from "@rookery/zookeeper-files/internal";
+import { scanInSlices } from "@rookery/zookeeper-files/internal";
 import { BLOCK_BYTES, BlockWriter, encodeEntry, encodeRow, type Head } from "./format.ts";
 import { follows, positionOf } from "./positions.ts";
 
@@ -206,7 +206,7 @@ const LOOK_BACK_ENTRIES = 64;
 /** The time of the newest change that the znodes show, for a state that came without its log. */
 async function newestChange(snapshot: StateSnapshot): Promise<number> {
   let newest = 0;
-  for await (const { stat } of contentsOfState(snapshot).znodes()) {
+  for await (const stat of scanInSlices(snapshot, TABLE.node, (_key, record) => record.subarray(-STAT.bytes))) {
     const { ctime, mtime } = statCodec.decode(new JuteReader(stat));
     newest = Math.max(newest, Number(ctime), Number(mtime));
   }

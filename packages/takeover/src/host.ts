@@ -105,7 +105,7 @@ export interface Disks {
   /** Removes all that the engine has stored. The engine is closed. */
   removeData(): Promise<void>;
   /**
-   * Calls `importBase`, best in a process of its own: the full tree is in memory meanwhile. The engine is closed and
+   * Calls `importBase`, best in a process of its own, since it keeps a core busy for long. The engine is closed and
    * has no data.
    */
   importBase(cutover: Cutover | "stored" | "end", signal: AbortSignal): Promise<Base>;
@@ -194,6 +194,8 @@ export interface Host extends Disks, Network {
    * Resolves to undefined for a standalone server. Rejects if the TLS or SASL settings between servers cannot be used.
    */
   openPeerProbe?(): Promise<PeerProbe | undefined>;
+  /** Shows the operator the progress of long work: begins a step, and returns the function that counts its bytes. */
+  readonly steps?: (what: string, totalBytes: number) => (bytes: number) => void;
   /** Prints a line for the operator. */
   say(line: string): void;
 }

@@ -5,8 +5,31 @@ export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keep
 export { keeperResults } from "./keeper/results.ts";
 export { writeMultiHeader, writeStat } from "./reads/reads.ts";
 export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./store/restore-record.ts";
-export { EPOCH_MEMBERS_KEY, LINEAGE_KEY, MEMBERS_KEY, rowOfFormat, TABLE, unconfirmedRootIn } from "./store/schema.ts";
-export { passwordHashesIn, rowsOfState, StoredState } from "./store/stored.ts";
+export {
+  EPOCH_MEMBERS_KEY,
+  LINEAGE_KEY,
+  MEMBERS_KEY,
+  NAME_KEY_BYTES_MAX,
+  rowOfFormat,
+  TABLE,
+  unconfirmedRootIn,
+} from "./store/schema.ts";
+export {
+  ACL_LISTS,
+  aclBytesIn,
+  aclListIn,
+  countersIn,
+  type NewState,
+  type NumberedZnode,
+  OPEN_ACL_ID,
+  type ParentPaths,
+  type PlacedZnode,
+  passwordHashesIn,
+  type RowSorter,
+  rowsOfState,
+  sessionOfRow,
+  znodeReader,
+} from "./store/stored.ts";
 export {
   CONFIG_PATH,
   configLinesIn,

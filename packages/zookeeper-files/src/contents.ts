@@ -3,8 +3,10 @@
 import type { StateSnapshot } from "@rookery/storage";
 import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import type { StoredZnode } from "@rookery/tree";
-import { StoredState, TABLE } from "@rookery/tree/internal";
-import type { ZkNode, ZkTree } from "./tree.ts";
+import { aclBytesIn, type NumberedZnode, sessionOfRow, TABLE, znodeReader } from "@rookery/tree/internal";
+import { PathQueue } from "./scratch/path-queue.ts";
+import { Scratch } from "./scratch/scratch.ts";
+import { subtree, type ZkTree } from "./tree.ts";
 
 export interface Contents {
   /** The timeout of each session, in milliseconds. */
@@ -13,54 +15,72 @@ export interface Contents {
   znodes(): AsyncIterable<StoredZnode>;
 }
 
+export interface NumberedContents extends Contents {
+  znodes(): AsyncIterable<NumberedZnode>;
+}
+
 const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 const ZERO = Buffer.alloc(1);
 const ROWS_AT_ONCE = 1000;
+const BYTES_AT_ONCE = 4 << 20;
 /** Reading rows may wait for the disk, so a scan yields to the event loop after this many milliseconds. */
 const SLICE_MS = 2;
 
-/** Reads an engine's state. The caller closes the snapshot after it has read everything. */
-export function contentsOfState(snapshot: StateSnapshot): Contents {
-  const state = new StoredState();
-  for (const table of [TABLE.acl, TABLE.session]) {
-    snapshot.scan(table, { from: ZERO, to: END }, (key, value) => state.learn(table, key, value));
-  }
+/**
+ * Reads an engine's state. The caller closes the snapshot after it has read everything.
+ * @param directory - For temporary files. Default: that of the system.
+ */
+export function contentsOfState(snapshot: StateSnapshot, directory?: string): NumberedContents {
+  const sessions = new Map<bigint, number>();
+  snapshot.scan(TABLE.session, { from: ZERO, to: END }, (key, value) => {
+    sessions.set(...sessionOfRow(key, value));
+  });
   return {
-    sessions: state.sessions,
+    sessions,
     async *znodes() {
-      const znodeOf = state.znodeReader();
-      for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
-        const read: StoredZnode[] = [];
-        const untilMs = performance.now() + SLICE_MS;
-        const goesOn = (key: Uint8Array): boolean => {
-          if (read.length === ROWS_AT_ONCE || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
-          return from === undefined;
-        };
-        const range = { from, to: END, onSkipped: goesOn };
-        from = undefined;
-        snapshot.scan(TABLE.node, range, (key, value) => {
-          read.push(znodeOf(key, value));
-          return goesOn(key);
-        });
-        yield* inSlices(read);
-        await snapshot.readAhead?.();
-        await new Promise(setImmediate);
-      }
+      using scratch = new Scratch(directory);
+      const znodeOf = znodeReader(new PathQueue(scratch), (id) => aclBytesIn(snapshot, id));
+      yield* scanInSlices(snapshot, TABLE.node, znodeOf);
     },
   };
 }
 
 /**
- * The caller takes several times as long for a znode as the scan did. A cold server reads only a few znodes for its
- * clients in each event-loop iteration, so those must stay short.
+ * Yields what `read` makes of each row. It gets copies, and runs outside the scan, so it may read the snapshot too. A
+ * cold server reads only a few znodes for its clients in each event-loop iteration, so those must stay short. That
+ * includes the time that the caller takes for a row.
  */
-async function* inSlices(znodes: readonly StoredZnode[]): AsyncGenerator<StoredZnode> {
-  let untilMs = performance.now() + SLICE_MS;
-  for (const znode of znodes) {
-    yield znode;
-    if (performance.now() <= untilMs) continue;
-    await new Promise(setImmediate);
+export async function* scanInSlices<T>(
+  snapshot: StateSnapshot,
+  table: number,
+  read: (key: Buffer, value: Buffer) => T,
+  keys: { readonly from: Uint8Array; readonly to: Uint8Array } = { from: ZERO, to: END },
+): AsyncGenerator<T, void> {
+  for (let from: Uint8Array | undefined = keys.from; from !== undefined; ) {
+    const rows: (readonly [Buffer, Buffer])[] = [];
+    let bytes = 0;
+    let untilMs = performance.now() + SLICE_MS;
+    const goesOn = (key: Uint8Array): boolean => {
+      const isFull = rows.length === ROWS_AT_ONCE || bytes >= BYTES_AT_ONCE;
+      if (isFull || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
+      return from === undefined;
+    };
+    const range = { from, to: keys.to, onSkipped: goesOn };
+    from = undefined;
+    snapshot.scan(table, range, (key, value) => {
+      rows.push([Buffer.from(key), Buffer.from(value)]);
+      bytes += value.length;
+      return goesOn(key);
+    });
     untilMs = performance.now() + SLICE_MS;
+    for (const [key, value] of rows) {
+      yield read(key, value);
+      if (performance.now() <= untilMs) continue;
+      await new Promise(setImmediate);
+      untilMs = performance.now() + SLICE_MS;
+    }
+    await snapshot.readAhead?.();
+    await new Promise(setImmediate);
   }
 }
 
@@ -68,13 +88,7 @@ export function contentsOfZooKeeper({ root, sessions }: ZkTree): Contents {
   return {
     sessions,
     async *znodes() {
-      const open: { readonly path: string; readonly node: ZkNode }[] = [{ path: "/", node: root }];
-      for (let next = open.pop(); next !== undefined; next = open.pop()) {
-        const { path, node } = next;
-        yield node.as(path);
-        for (const [name, child] of node.children ?? [])
-          open.push({ path: `${path === "/" ? "" : path}/${name}`, node: child });
-      }
+      for (const [path, node] of subtree("", root)) yield node.as(path || "/");
     },
   };
 }

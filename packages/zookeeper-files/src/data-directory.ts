@@ -6,7 +6,8 @@ import { createReadStream } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { BackupError } from "./backup-error.ts";
-import { digestOfZooKeeper } from "./digest.ts";
+import type { ZkTransaction } from "./changes.ts";
+import { digestOfZooKeeper, type ZkDigest } from "./digest.ts";
 import {
   EPOCH_FILES,
   isGap,
@@ -15,13 +16,14 @@ import {
   type ZooKeeperFiles,
   zooKeeperFiles,
 } from "./files.ts";
-import { readLog } from "./log.ts";
-import { readSnapshot } from "./snapshot.ts";
+import { readLog, recordBytesOf } from "./log.ts";
+import { type Loader, loadSnapshot, memoryLoader, type TreeFacts } from "./snapshot.ts";
+import type { Steps } from "./steps.ts";
 import { fromZooKeeper } from "./translate.ts";
-import { type ZkTransaction, ZkTree } from "./tree.ts";
+import type { ZkTree } from "./tree.ts";
 
-export interface ZooKeeperData {
-  readonly tree: ZkTree;
+export interface ZooKeeperData<Tree = ZkTree> {
+  readonly tree: Tree;
   /** The highest epoch that the server has promised or seen. */
   readonly epoch: number;
   /** Number of transactions read from the logs. */
@@ -44,13 +46,44 @@ export interface ZooKeeperRange extends ZooKeeperDirectories {
 /** The type of a request that failed. It has no digest. */
 const FAILED = -1;
 
-type Progress = (bytes: number) => void;
+type Replay = TreeFacts & Pick<ZkTree, "apply">;
 
-/** @throws {@link BackupError}; the system's errors for directories that cannot be read. */
-export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress = () => {}): Promise<ZooKeeperData> {
+/** Where a tree is built. */
+export interface Builder<Draft extends Replay, Tree> {
+  /** Starts over, with an empty tree. */
+  begin(): Loader<Draft>;
+  /** Settles the tree. If `needsDigest`, it returns the digest from before that. */
+  finish(draft: Draft, needsDigest: boolean): Promise<{ readonly tree: Tree; readonly digest: ZkDigest | undefined }>;
+}
+
+const IN_MEMORY: Builder<ZkTree, ZkTree> = {
+  begin: memoryLoader,
+  async finish(tree, needsDigest) {
+    const digest = needsDigest ? digestOfZooKeeper(tree) : undefined;
+    tree.settle();
+    return { tree, digest };
+  },
+};
+
+/**
+ * Reads the tree into memory.
+ * @throws {@link BackupError}; the system's errors for directories that cannot be read.
+ */
+export function readZooKeeper(
+  range: ZooKeeperRange,
+  onProgress: (bytes: number) => void = () => {},
+): Promise<ZooKeeperData> {
+  return buildZooKeeper(IN_MEMORY, range, () => onProgress);
+}
+
+export async function buildZooKeeper<Draft extends Replay, Tree>(
+  builder: Builder<Draft, Tree>,
+  range: ZooKeeperRange,
+  steps: Steps,
+): Promise<ZooKeeperData<Tree>> {
   const { dataDir, until } = range;
   if ((await stat(dataDir)).isFile()) {
-    if (until === undefined) return oneSnapshot(range, onProgress);
+    if (until === undefined) return oneSnapshot(builder, range, steps);
     throw new BackupError(
       "OUT_OF_RANGE",
       `${dataDir} is a single snapshot. Selecting a zxid requires a data directory.`,
@@ -58,21 +91,21 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
   }
   const files = await zooKeeperFiles(range);
   const warnings: string[] = [];
-  const replayed = await readNewest(files, until, warnings, onProgress);
+  const replayed = await readNewest(builder.begin, files, until, warnings, steps);
   const { tree, transactions } = replayed;
   const missingLog = until === undefined ? missingLogText(files, replayed) : undefined;
   if (missingLog !== undefined) warnings.push(missingLog);
-  const isDigestRight =
-    tree.written?.zxid === tree.zxid ? digestOfZooKeeper(tree).matches(tree.written.digest) : undefined;
+  const written = tree.written?.zxid === tree.zxid ? tree.written.digest : undefined;
+  const { tree: settled, digest } = await builder.finish(tree, written !== undefined);
+  const isDigestRight = written === undefined ? undefined : digest?.matches(written);
   if (isDigestRight === false) {
     warnings.push(
       `The tree at ${hex(tree.zxid)} does not match the digest that ZooKeeper recorded. Compare it with the data of another server.`,
     );
   }
-  tree.settle();
   const epochs = await Promise.all(EPOCH_FILES.map((name) => readEpochFile(join(files.folder, name))));
   const epoch = Math.max(Number(tree.zxid >> 32n), ...epochs);
-  return { tree, epoch, transactions, warnings, missingLog, isDigestRight };
+  return { tree: settled, epoch, transactions, warnings, missingLog, isDigestRight };
 }
 
 /** A log shows where the data ends only if it has every transaction that a snapshot has. */
@@ -88,8 +121,8 @@ function missingLogText(files: ZooKeeperFiles, { tree, logged }: Replayed): stri
   return `The log in ${logFolder} ends before the newest snapshot does, so any writes after zxid ${hex(tree.zxid)} are missing. If the server has a dataLogDir, specify it with --log-dir.`;
 }
 
-interface Replayed {
-  readonly tree: ZkTree;
+interface Replayed<Draft = Replay> {
+  readonly tree: Draft;
   readonly transactions: number;
   /** The last transaction that was applied. */
   readonly last: ZkTransaction | undefined;
@@ -98,17 +131,18 @@ interface Replayed {
 }
 
 /** Starts from the newest snapshot that is intact and has no transaction after `until`. */
-async function readNewest(
+async function readNewest<Draft extends Replay>(
+  begin: () => Loader<Draft>,
   files: ZooKeeperFiles,
   until: bigint | undefined,
   warnings: string[],
-  onProgress: Progress,
-): Promise<Replayed> {
+  steps: Steps,
+): Promise<Replayed<Draft>> {
   const { folder: directory, snapshots, logs } = files;
   const wanted = snapshots.filter(({ zxid }) => until === undefined || zxid <= until);
   for (const snapshot of wanted.toReversed()) {
     const { path, zxid } = snapshot;
-    const tree = await readSnapshot(createReadStream(path), path, onProgress).catch((error) => {
+    const tree = await loadFile(begin(), path, steps).catch((error) => {
       if (!(error instanceof BackupError)) throw error;
       warnings.push(`${error.message} Using the previous snapshot and more of the log.`);
     });
@@ -118,11 +152,11 @@ async function readNewest(
     // A snapshot's name contains a zxid. The snapshot has all transactions up to that zxid. It may also have some later
     // ones, which the log repeats.
     tree.zxid = zxid;
-    const replayed = await replayLogs(tree, files, until, onProgress);
+    const replayed = await replayLogs(tree, files, until, steps);
     if (isBefore || (await wasCompleteBefore(snapshot, replayed.last))) return replayed;
   }
   const isComplete = logs[0] !== undefined && logs[0].zxid <= 1n;
-  if (isComplete && snapshots.length === 0) return replayLogs(new ZkTree(), files, until, onProgress);
+  if (isComplete && snapshots.length === 0) return replayLogs(begin().tree, files, until, steps);
   if (until !== undefined && warnings.length === 0)
     throw new BackupError("OUT_OF_RANGE", `${directory} has no snapshot that was complete before ${hex(until)}.`);
   const why = warnings[0] ?? `There is no snapshot in ${directory}.`;
@@ -140,12 +174,12 @@ async function wasCompleteBefore({ path, zxid }: NumberedFile, last: ZkTransacti
   return zxid === 0n || (last !== undefined && (await stat(path)).mtimeMs < Number(last.timeMs));
 }
 
-async function replayLogs(
-  tree: ZkTree,
+async function replayLogs<Draft extends Replay>(
+  tree: Draft,
   { logs, snapshots }: ZooKeeperFiles,
   until: bigint | undefined,
-  onProgress: Progress,
-): Promise<Replayed> {
+  steps: Steps,
+): Promise<Replayed<Draft>> {
   const from = tree.zxid;
   const first = logs.findLastIndex(({ zxid }) => zxid <= from + 1n);
   let transactions = 0;
@@ -153,7 +187,14 @@ async function replayLogs(
   let logged = (logs[first]?.zxid ?? 1n) - 1n;
   let last: ZkTransaction | undefined;
   let changed: ZkTransaction | undefined;
-  for (const { path, zxid: begins } of logs.slice(Math.max(0, first))) {
+  const needed = logs.slice(Math.max(0, first));
+  // A running server may purge a log that turns out not to be needed.
+  const sizes = await Promise.all(needed.map(({ path }) => sizeOf(path).catch(() => 0)));
+  const onProgress = steps(
+    "reading the log",
+    sizes.reduce((sum, size) => sum + size, 0),
+  );
+  for (const { path, zxid: begins } of needed) {
     if (until !== undefined && (tree.zxid === until || begins > until)) break;
     if (transactions === 0 && begins > from + 1n && isGap(from, begins)) {
       throw new BackupError(
@@ -163,6 +204,7 @@ async function replayLogs(
     }
     for await (const transaction of readLog(createReadStream(path, { highWaterMark: 256 * 1024 }), path)) {
       const { zxid } = transaction;
+      onProgress(recordBytesOf(transaction));
       if (zxid > logged) logged = zxid;
       if (zxid <= tree.zxid) continue;
       if (until !== undefined && zxid > until) break;
@@ -178,7 +220,6 @@ async function replayLogs(
       last = transaction;
       if (transaction.type !== FAILED) changed = transaction;
       transactions++;
-      onProgress(transaction.body.length);
       if (zxid === until) break;
     }
   }
@@ -193,13 +234,36 @@ async function replayLogs(
   return { tree, transactions, last, logged };
 }
 
-async function oneSnapshot(range: ZooKeeperDirectories, onProgress: Progress): Promise<ZooKeeperData> {
+/** Reads a snapshot file. The progress counts the bytes of the file, which may be compressed. */
+export async function loadFile<Draft extends TreeFacts>(
+  loader: Loader<Draft>,
+  path: string,
+  steps: Steps,
+): Promise<Draft> {
+  const onProgress = steps("reading the snapshot", await sizeOf(path));
+  const file = createReadStream(path, { highWaterMark: 256 * 1024 });
+  let counted = 0;
+  return loadSnapshot(loader, file, path, () => {
+    onProgress(file.bytesRead - counted);
+    counted = file.bytesRead;
+  });
+}
+
+async function sizeOf(path: string): Promise<number> {
+  return (await stat(path)).size;
+}
+
+async function oneSnapshot<Draft extends Replay, Tree>(
+  builder: Builder<Draft, Tree>,
+  range: ZooKeeperDirectories,
+  steps: Steps,
+): Promise<ZooKeeperData<Tree>> {
   const { dataDir: path, dataLogDir } = range;
-  const tree = await readSnapshot(createReadStream(path), path, onProgress);
+  const tree = await loadFile(builder.begin(), path, steps);
   // Snapshots from before ZooKeeper 3.6 have their zxid in the name alone.
   if (tree.zxid === 0n) tree.zxid = BigInt(`0x${/^snapshot\.([0-9a-f]{1,16})/.exec(basename(path))?.[1] ?? 0}`);
-  tree.settle();
-  const data = { tree, epoch: Number(tree.zxid >> 32n), transactions: 0, warnings: [] };
+  const { tree: settled } = await builder.finish(tree, false);
+  const data = { tree: settled, epoch: Number(tree.zxid >> 32n), transactions: 0, warnings: [] };
   const folder = dirname(resolve(path));
   const files = await zooKeeperFiles({ dataDir: folder });
   const isBesideLog = files.folder === folder && files.logs.length > 0;

@@ -8,7 +8,8 @@ import { KIND, type StoredZnode, type Transaction, type Tree } from "@rookery/tr
 import { type Operation, STAT, sessionIdOf } from "@rookery/tree/internal";
 import { CHARSETS, encode, isAscii } from "./charsets.ts";
 import type { Contents } from "./contents.ts";
-import { CONTAINER_OWNER, parentOf, STORED, TTL_MARK, type ZkNode, type ZkTree } from "./tree.ts";
+import { subtree, type ZkTree } from "./tree.ts";
+import { CONTAINER_OWNER, parentOf, STORED, TTL_MARK } from "./znode.ts";
 
 /**
  * The Stat as ZooKeeper stores it on disk. Its cversion counts creates, and its ephemeralOwner encodes the kind of
@@ -106,12 +107,7 @@ export async function digestOfContents(contents: Contents): Promise<bigint> {
 
 export function digestOfZooKeeper({ root }: ZkTree): ZkDigest {
   const digest = new ZkDigest();
-  const open: (readonly [string, ZkNode])[] = [["", root]];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    const [path, { data, stored, children }] = next;
-    digest.add(path, data, stored);
-    for (const [name, child] of children ?? []) open.push([`${path}/${name}`, child]);
-  }
+  for (const [path, { data, stored }] of subtree("", root)) digest.add(path, data, stored);
   return digest;
 }
 

@@ -4,9 +4,9 @@
  */
 import { createReadStream } from "node:fs";
 import { BackupError } from "./backup-error.ts";
+import type { ZkTransaction } from "./changes.ts";
 import { isGap, type NumberedFile, type ZooKeeperDirectories, zooKeeperFiles } from "./files.ts";
 import { LOG_HEADER_BYTES, readRecords, recordBytesOf } from "./log.ts";
-import type { ZkTransaction } from "./tree.ts";
 
 /** Small, because most reads find few new records, followed by preallocated zeros. */
 const CHUNK_BYTES = 64 * 1024;

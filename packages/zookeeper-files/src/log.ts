@@ -6,7 +6,7 @@ import { JuteReader, JuteWriter } from "@rookery/protocol/client";
 import { adler32 } from "./adler.ts";
 import { BackupError } from "./backup-error.ts";
 import { ByteSource } from "./byte-source.ts";
-import type { ZkTransaction } from "./tree.ts";
+import type { ZkTransaction } from "./changes.ts";
 
 const MAGIC = 0x5a4b_4c47;
 const VERSION = 2;

@@ -10,7 +10,8 @@ import { adler32 } from "./adler.ts";
 import { BackupError } from "./backup-error.ts";
 import { ByteSource } from "./byte-source.ts";
 import { SNAPPY_MAGIC, unsnappy } from "./snappy.ts";
-import { aclIn, OPEN_ACL, STORED, ZkNode, ZkTree } from "./tree.ts";
+import { ZkTree } from "./tree.ts";
+import { aclIn, OPEN_ACL, STORED, ZkNode } from "./znode.ts";
 
 export const MAGIC = 0x5a4b_534e;
 export const VERSION = 2;
@@ -20,10 +21,40 @@ export const VERSION = 2;
  * root.
  */
 export const UNCONFIRMED_ROOT = 0x524f_4f54;
-const OPEN_ACL_ID = -1n;
+
+/** What is known of a tree apart from its znodes. */
+export type TreeFacts = Pick<ZkTree, "sessions" | "zxid" | "snapshotReach" | "written" | "unconfirmedRoot">;
+
+/** Takes the records of a snapshot. */
+export interface Loader<Tree extends TreeFacts = TreeFacts> {
+  readonly tree: Tree;
+  addList(id: bigint, acl: Uint8Array): void;
+  /**
+   * `data` and `stored` are views of the file's bytes. An ACL id without a list means the open ACL.
+   * @returns False if the znode is known to lack its parent.
+   */
+  addZnode(path: string, data: Uint8Array | null, aclId: bigint, stored: Buffer): boolean;
+}
+
+export function memoryLoader(): Loader<ZkTree> {
+  const tree = new ZkTree();
+  const lists = new Map<bigint, Uint8Array>();
+  return {
+    tree,
+    addList: (id, acl) => void lists.set(id, acl),
+    addZnode(path, data, aclId, stored) {
+      // Copy the bytes: a view would keep the whole chunk of the file in memory.
+      const own = Buffer.alloc(STORED.bytes + (data?.length ?? 0));
+      own.set(stored);
+      if (data !== null) own.set(data, STORED.bytes);
+      const acl = lists.get(aclId) ?? OPEN_ACL;
+      return tree.put(path, new ZkNode(data && own.subarray(STORED.bytes), acl, own.subarray(0, STORED.bytes)));
+    },
+  };
+}
 
 /**
- * Reads a snapshot. It may hold parts of transactions that came after its zxid.
+ * Reads a snapshot into memory. It may hold parts of transactions that came after its zxid.
  * @param name - Name of the snapshot in error messages.
  * @throws {@link BackupError} `DAMAGED` or `UNKNOWN_FORMAT`.
  */
@@ -32,7 +63,7 @@ export function readSnapshot(
   name: string,
   onProgress: (bytes: number) => void = () => {},
 ): Promise<ZkTree> {
-  return readFile(bytes, name, onProgress, readState);
+  return loadSnapshot(memoryLoader(), bytes, name, onProgress);
 }
 
 /**
@@ -47,29 +78,26 @@ export async function checkSnapshot(
   onProgress: (bytes: number) => void = () => {},
 ): Promise<number> {
   let znodes = 0;
-  await readFile(bytes, name, onProgress, async (input) => {
-    for (let left = await input.need((r) => r.int()); left > 0; left--) await input.need(readSession);
-    for (let left = await input.need((r) => r.int()); left > 0; left--) await input.need(readAclList);
-    while (await input.need(skipZnode)) znodes++;
-    return new ZkTree();
-  });
+  const counter: Loader = { tree: new ZkTree(), addList() {}, addZnode: () => ++znodes > 0 };
+  await loadSnapshot(counter, bytes, name, onProgress);
   return znodes;
 }
 
-/** Reads the header, and the checksums and parts after the state. `read` reads the state between them. */
-async function readFile(
+/** Like {@link readSnapshot}, into any loader. */
+export async function loadSnapshot<Tree extends TreeFacts>(
+  loader: Loader<Tree>,
   bytes: AsyncIterable<Uint8Array>,
   name: string,
-  onProgress: (bytes: number) => void,
-  read: (input: Records) => Promise<ZkTree>,
-): Promise<ZkTree> {
+  onProgress: (bytes: number) => void = () => {},
+): Promise<Tree> {
+  const { tree } = loader;
   const input = new Records(await decompressed(bytes, name), name, onProgress);
   try {
     const magic = await input.take((r) => ({ magic: r.int(), version: r.int(), database: r.int(), aversion: r.int() }));
     if (magic?.magic !== MAGIC || magic.version !== VERSION) {
       throw new BackupError("UNKNOWN_FORMAT", `${name} is not a ZooKeeper snapshot (version ${VERSION}).`);
     }
-    const tree = await read(input);
+    await readState(loader, input);
     if (magic.database === UNCONFIRMED_ROOT) tree.unconfirmedRoot = magic.aversion;
     await input.seal();
     for (let part = await input.take(readTrailer); part !== undefined; part = await input.take(readTrailer)) {
@@ -90,48 +118,33 @@ async function readFile(
  * leader sends again.
  * @throws `ProtocolError`, or {@link BackupError} `DAMAGED`.
  */
-export function readSentState(source: ByteSource): Promise<ZkTree> {
-  return readState({
+export function readSentState(loader: Loader, source: ByteSource): Promise<void> {
+  return readState(loader, {
     need: (read) => source.record(read, RECORD_BYTES_MAX),
     damaged: (what) => new BackupError("DAMAGED", `The leader's state is corrupt: ${what}.`),
   });
 }
 
 /** Reads sessions, ACL lists and znodes. */
-async function readState(input: Pick<Records, "need" | "damaged">): Promise<ZkTree> {
-  const tree = new ZkTree();
+async function readState(loader: Loader, input: Pick<Records, "need" | "damaged">): Promise<void> {
+  const { tree } = loader;
   for (let left = await input.need((r) => r.int()); left > 0; left--) {
     const [id, timeoutMs] = await input.need(readSession);
     tree.sessions.set(id, timeoutMs);
   }
-  const lists = new Map([[OPEN_ACL_ID, OPEN_ACL]]);
-  for (let left = await input.need((r) => r.int()); left > 0; left--) {
-    const [id, acl] = await input.need(readAclList);
-    lists.set(id, acl);
-  }
-  const take = (r: JuteReader) => {
-    const path = r.text();
-    if (path === "/") return undefined;
-    const data = r.buffer();
-    const acl = lists.get(r.long()) ?? OPEN_ACL;
-    const at = r.position;
-    r.skip(STORED.bytes);
-    // Copy the bytes: a view would keep the whole chunk of the file in memory.
-    const own = Buffer.alloc(STORED.bytes + (data?.length ?? 0));
-    r.source.copy(own, 0, at, at + STORED.bytes);
-    if (data !== null) own.set(data, STORED.bytes);
-    const node = new ZkNode(data && own.subarray(STORED.bytes), acl, own.subarray(0, STORED.bytes));
-    return { path, node };
-  };
-  for (let next = await input.need(take); next !== undefined; next = await input.need(take)) {
-    if (!tree.put(next.path, next.node)) throw input.damaged(`${next.path} comes before its parent`);
-    for (const field of [STORED.mzxid, STORED.pzxid]) {
-      const zxid = next.node.stored.readBigInt64BE(field);
+  for (let left = await input.need((r) => r.int()); left > 0; left--)
+    loader.addList(...(await input.need(readAclList)));
+  for (let next = await input.need(readZnode); next !== undefined; next = await input.need(readZnode)) {
+    const { path, data, aclId, stored } = next;
+    if (!loader.addZnode(path, data, aclId, stored)) throw input.damaged(`${path} comes before its parent`);
+    for (const field of REACHING) {
+      const zxid = stored.readBigInt64BE(field);
       if (zxid > tree.snapshotReach) tree.snapshotReach = zxid;
     }
   }
-  return tree;
 }
+
+const REACHING = [STORED.mzxid, STORED.pzxid];
 
 function readSession(r: JuteReader): readonly [id: bigint, timeoutMs: number] {
   return [r.long(), r.int()];
@@ -141,12 +154,14 @@ function readAclList(r: JuteReader): readonly [id: bigint, acl: Uint8Array] {
   return [r.long(), aclIn(r)];
 }
 
-/** Returns false at the mark that follows the last znode. */
-function skipZnode(r: JuteReader): boolean {
-  if (r.text() === "/") return false;
-  r.skipBuffer();
-  r.skip(8 + STORED.bytes);
-  return true;
+/** Returns undefined at the mark that follows the last znode. */
+function readZnode(r: JuteReader) {
+  const path = r.text();
+  if (path === "/") return undefined;
+  const data = r.buffer();
+  const aclId = r.long();
+  r.skip(STORED.bytes);
+  return { path, data, aclId, stored: r.source.subarray(r.position - STORED.bytes, r.position) };
 }
 
 /**

@@ -9,6 +9,7 @@ import { applyTransaction, type Change, KIND, STATE_TABLES, Tree } from "@rooker
 import { beforeEach, describe, expect, it } from "vitest";
 import { bytesOf } from "../test/streams.ts";
 import { adler32 } from "./adler.ts";
+import type { ZkTransaction } from "./changes.ts";
 import { CHARSETS, encode } from "./charsets.ts";
 import { contentsOfZooKeeper } from "./contents.ts";
 import { readZooKeeper } from "./data-directory.ts";
@@ -17,8 +18,9 @@ import { writeLog } from "./log.ts";
 import { LogTail } from "./log-tail.ts";
 import { readSnapshot } from "./snapshot.ts";
 import { fromZooKeeper, toZooKeeper, transactionBehind } from "./translate.ts";
-import { OPEN_ACL, type ZkTransaction, ZkTree } from "./tree.ts";
+import { ZkTree } from "./tree.ts";
 import { writeTree } from "./write.ts";
+import { OPEN_ACL } from "./znode.ts";
 
 /** Data of ZooKeeper 3.9.5, with its digests. The zxids go from 1 to 14. */
 const GOLDEN = fileURLToPath(new URL("../test/golden/version-2", import.meta.url));

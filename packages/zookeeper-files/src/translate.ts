@@ -11,7 +11,8 @@ import { EPOCH_START } from "@rookery/storage/internal";
 import { type Change, encodeTransaction, KIND, type Transaction } from "@rookery/tree";
 import { decodeTransaction, type Operation, sessionIdOf } from "@rookery/tree/internal";
 import { BackupError } from "./backup-error.ts";
-import { aclIn, OPEN_ACL, type ZkTransaction } from "./tree.ts";
+import type { ZkTransaction } from "./changes.ts";
+import { aclIn, OPEN_ACL } from "./znode.ts";
 import { zxidOf, zxidText } from "./zxid.ts";
 
 const ERROR = -1;

@@ -5,12 +5,23 @@
 import { JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot } from "@rookery/storage";
 import type { StoredZnode } from "@rookery/tree";
-import { TABLE, unconfirmedRootIn } from "@rookery/tree/internal";
+import {
+  ACL_LISTS,
+  aclListIn,
+  type NumberedZnode,
+  OPEN_ACL_ID,
+  TABLE,
+  unconfirmedRootIn,
+} from "@rookery/tree/internal";
 import { adler32 } from "./adler.ts";
-import { type Contents, contentsOfState, contentsOfZooKeeper } from "./contents.ts";
+import { contentsOfState, contentsOfZooKeeper, type NumberedContents, scanInSlices } from "./contents.ts";
 import { storedOf, ZkDigest } from "./digest.ts";
+import { keyOfBytes } from "./scratch/runs.ts";
 import { MAGIC, UNCONFIRMED_ROOT, VERSION } from "./snapshot.ts";
-import { OPEN_ACL, STORED, type ZkTree } from "./tree.ts";
+import type { AclList } from "./spooled/acl-lists.ts";
+import type { SpooledTree } from "./spooled/spooled-tree.ts";
+import type { ZkTree } from "./tree.ts";
+import { OPEN_ACL, STORED } from "./znode.ts";
 import { zxidOf } from "./zxid.ts";
 
 const DIGEST_VERSION = 2;
@@ -33,35 +44,63 @@ export interface SnapshotParts {
   readonly onZnode?: (znode: StoredZnode) => void;
 }
 
+/** What a snapshot holds. */
+interface Source extends NumberedContents {
+  readonly zxid: bigint;
+  readonly unconfirmedRoot: number | undefined;
+  readonly listCount: number;
+  readonly lists: Iterable<AclList> | AsyncIterable<AclList>;
+}
+
 /**
  * Yields the state of the snapshot in chunks, and lets other work run between two of them. The caller closes the
  * snapshot.
+ * @param directory - For temporary files. Default: that of the system.
  */
-export async function* writeSnapshot(snapshot: StateSnapshot, parts: SnapshotParts = {}): AsyncGenerator<Buffer, void> {
-  const lists: Uint8Array[] = [];
-  snapshot.scan(TABLE.acl, { from: Buffer.alloc(1), to: Buffer.of(1) }, (_key, value) => {
-    lists.push(Uint8Array.from(value.subarray(4)));
-  });
-  yield* write(contentsOfState(snapshot), lists, zxidOf(snapshot.applied), unconfirmedRootIn(snapshot), parts);
+export async function* writeSnapshot(
+  snapshot: StateSnapshot,
+  parts: SnapshotParts = {},
+  directory?: string,
+): AsyncGenerator<Buffer, void> {
+  const lists = () => scanInSlices(snapshot, TABLE.acl, aclListIn, ACL_LISTS);
+  let listCount = 0;
+  for await (const _ of lists()) listCount++;
+  const facts = { zxid: zxidOf(snapshot.applied), unconfirmedRoot: unconfirmedRootIn(snapshot) };
+  yield* write({ ...contentsOfState(snapshot, directory), ...facts, listCount, lists: lists() }, parts);
 }
 
 /** As {@link writeSnapshot}, of a tree in memory. */
 export async function* writeTree(tree: ZkTree, parts: SnapshotParts = {}): AsyncGenerator<Buffer, void> {
+  const { sessions, zxid, unconfirmedRoot } = tree;
   const contents = contentsOfZooKeeper(tree);
-  const lists = new Map<string, Uint8Array>();
-  for await (const { acl } of contents.znodes()) lists.set(keyOf(acl), acl);
-  yield* write(contents, [...lists.values()], tree.zxid, tree.unconfirmedRoot, parts);
+  const lists = new Map<string, AclList>([[keyOfBytes(OPEN_ACL), { id: OPEN_ACL_ID, bytes: OPEN_ACL }]]);
+  for await (const { acl } of contents.znodes()) {
+    if (!lists.has(keyOfBytes(acl))) lists.set(keyOfBytes(acl), { id: OPEN_ACL_ID + lists.size, bytes: acl });
+  }
+  async function* znodes(): AsyncGenerator<NumberedZnode> {
+    for await (const znode of contents.znodes()) {
+      yield { ...znode, aclId: (lists.get(keyOfBytes(znode.acl)) as AclList).id };
+    }
+  }
+  yield* write({ sessions, znodes, zxid, unconfirmedRoot, listCount: lists.size, lists: lists.values() }, parts);
+}
+
+/** As {@link writeSnapshot}, of a tree on disk. */
+export function writeSpooled(tree: SpooledTree, parts: SnapshotParts = {}): AsyncGenerator<Buffer, void> {
+  const { zxid, unconfirmedRoot, listCount } = tree;
+  return write({ ...tree.contents(), zxid, unconfirmedRoot, listCount, lists: tree.lists() }, parts);
+}
+
+/** About how large the snapshot of a tree is. `dataBytes` counts paths and data. */
+export function snapshotBytesOf({ nodeCount, dataBytes }: SpooledTree["totals"]): number {
+  // Each znode has two lengths and the id of its ACL.
+  return nodeCount * (16 + STORED.bytes) + dataBytes;
 }
 
 async function* write(
-  { sessions, znodes }: Contents,
-  lists: readonly Uint8Array[],
-  zxid: bigint,
-  unconfirmedRoot: number | undefined,
+  { sessions, znodes, zxid, unconfirmedRoot, listCount, lists }: Source,
   { digest: hasDigest = true, anyCharset = false, onZnode }: SnapshotParts,
 ): AsyncGenerator<Buffer, void> {
-  const ids = new Map([[keyOf(OPEN_ACL), -1n]]);
-  for (const [at, acl] of lists.entries()) ids.set(keyOf(acl), BigInt(at + 1));
   let adler = 1;
   const out = new JuteWriter();
   const taken = (): Buffer => {
@@ -86,20 +125,24 @@ async function* write(
     out.long(id);
     out.int(timeoutMs);
   }
-  out.int(lists.length);
-  for (const [at, acl] of lists.entries()) {
-    out.long(BigInt(at + 1));
-    out.raw(acl);
+  let bytes = 0;
+  out.int(listCount);
+  for await (const list of lists) {
+    out.long(BigInt(list.id));
+    out.raw(list.bytes);
+    bytes += list.bytes.length;
+    if (bytes < PIECE_BYTES) continue;
+    bytes = 0;
+    yield taken();
   }
   const digest = new ZkDigest();
-  let bytes = 0;
   for await (const znode of znodes()) {
     onZnode?.(znode);
     const path = znode.path === "/" ? "" : znode.path;
     const stored = storedOf(znode);
     out.string(path);
     out.buffer(znode.data);
-    out.long(ids.get(keyOf(znode.acl)) ?? -1n);
+    out.long(znode.aclId === OPEN_ACL_ID ? -1n : BigInt(znode.aclId));
     out.raw(stored);
     if (hasDigest) digest.add(path, znode.data, stored);
     bytes += path.length + STORED.bytes + (znode.data?.length ?? 0);
@@ -118,8 +161,4 @@ async function* write(
   yield* sealed();
   out.long(zxid);
   yield* sealed();
-}
-
-function keyOf(acl: Uint8Array): string {
-  return Buffer.from(acl).toString("latin1");
 }

@@ -8,14 +8,13 @@ type Znode = Tree["root"];
 
 /** `world:anyone:cdrwa` as the client wire has it. */
 const OPEN_ACL = Buffer.from("000000010000001f00000005776f726c6400000006616e796f6e65", "hex");
-/** The length of no data, and a Stat. */
-const BODY_BYTES = 4 + 68;
+/** A Stat as ZooKeeper stores it, and the offset of its cversion. */
+const STORED = { bytes: 60, cversion: 36 };
 
 function znode(children?: ReadonlyMap<string, Znode>): Znode {
-  const plain = { kind: 0, owner: 0n, ttlMs: 0, acl: OPEN_ACL, created: children?.size ?? 0, dataLength: 0 } as const;
-  // A row copies it, so all rows of a znode that stands at many places can share it.
-  const body = Buffer.alloc(BODY_BYTES);
-  return { ...plain, children, wire: () => body } as unknown as Znode;
+  const stored = Buffer.alloc(STORED.bytes);
+  stored.writeInt32BE(children?.size ?? 0, STORED.cversion);
+  return { data: Buffer.alloc(0), acl: OPEN_ACL, stored, children } as unknown as Znode;
 }
 
 /** @param shelves - How many children each znode below the root has, by its name. */

@@ -13,7 +13,7 @@ import {
   type Until,
   verify as verifyPart,
 } from "@rookery/backup";
-import { readZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
+import { Scratch, spoolZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import { STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
@@ -136,7 +136,9 @@ export async function verify(
 
 async function verifyZooKeeper(dataDir: string, dataLogDir: string | undefined): Promise<string> {
   const progress = new Progress("reading");
-  const { tree, transactions, warnings, isDigestRight } = await readZooKeeper({ dataDir, dataLogDir }, progress.add);
+  using scratch = new Scratch();
+  const read = await spoolZooKeeper(scratch, { dataDir, dataLogDir }, { steps: progress.begin });
+  const { tree, transactions, warnings, isDigestRight } = read;
   progress.end();
   if (warnings.length > 0) throw new Refusal(warnings.join("\n"));
   const digest = isDigestRight ? "the tree matches ZooKeeper's digest" : "ZooKeeper has written no digest to compare";

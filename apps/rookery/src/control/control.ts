@@ -11,7 +11,7 @@ import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { BackupError, type BackupErrorCode, takeFull, takeIncremental } from "@rookery/backup";
-import { writeSnapshot, zxidOf } from "@rookery/backup/internal";
+import { countersIn, snapshotBytesOf, writeSnapshot, zxidOf } from "@rookery/backup/internal";
 import type { Drain, DrainState, Logger } from "@rookery/server";
 import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
@@ -23,6 +23,8 @@ const { createServer, request } = process.getBuiltinModule("node:http");
 
 /** A state in ZooKeeper's format, with the facts that must be stored beside it. */
 export interface ZooKeeperSnapshot {
+  /** About how many bytes there are, or 0 if that is not known. */
+  readonly totalBytes: number;
   readonly bytes: AsyncIterable<Uint8Array>;
   readonly zxid: bigint;
   /** The highest epoch that this server has promised. */
@@ -150,7 +152,7 @@ export async function openControl(directory: string, backups: BackupService, dra
   const underWay = new Set<Promise<void>>();
   const server = createServer((asked, answer) => {
     if (asked.url === DRAIN_PATH) return answerDrain(drain, asked, answer);
-    void answerBackup(backups, asked, answer, (streaming) => {
+    void answerBackup(directory, backups, asked, answer, (streaming) => {
       // The engine must stay open until these end. Callers that still wait in the queue or for a leader find the
       // connection closed.
       const done = streaming.catch(() => {}).finally(() => underWay.delete(done));
@@ -196,6 +198,7 @@ const NO_DRAIN = "The running server cannot be drained: it is of an earlier rele
 
 /** @param tracked - Is called with the work that reads the engine. */
 async function answerBackup(
+  directory: string,
   backups: BackupService,
   asked: IncomingMessage,
   answer: ServerResponse,
@@ -208,7 +211,9 @@ async function answerBackup(
       (given) => {
         if (answer.destroyed) throw new Refusal("The caller has gone.");
         answer.setTimeout(STALLED_MS, () => answer.destroy());
-        return tracked(pathname === "/snapshot" ? streamSnapshot(given, answer) : streamBackup(given, after, answer));
+        return tracked(
+          pathname === "/snapshot" ? streamSnapshot(directory, given, answer) : streamBackup(given, after, answer),
+        );
       },
       after === undefined ? "state" : "log",
     );
@@ -255,19 +260,25 @@ async function send(chunks: AsyncIterable<Uint8Array>, answer: ServerResponse): 
 }
 
 /** Sends the state in ZooKeeper's format. */
-async function streamSnapshot(job: BackupJob, answer: ServerResponse): Promise<void> {
+async function streamSnapshot(directory: string, job: BackupJob, answer: ServerResponse): Promise<void> {
   requireCurrentState(job);
   const { engine } = job;
   const snapshot = engine.state.snapshot({ onExpired: () => {} });
   try {
-    const facts = { last_zxid: `0x${zxidOf(snapshot.applied).toString(16)}`, epoch: engine.meta.acceptedEpoch };
+    const facts = {
+      last_zxid: `0x${zxidOf(snapshot.applied).toString(16)}`,
+      epoch: engine.meta.acceptedEpoch,
+      [EXPECTED]: snapshotBytesOf(countersIn(snapshot)),
+    };
     answer.writeHead(200, { ...BYTES, ...facts });
-    await send(writeSnapshot(snapshot, { digest: false }), answer);
+    await send(writeSnapshot(snapshot, { digest: false }, directory), answer);
   } finally {
     snapshot.close();
   }
 }
 
+/** The header with the approximate size of the body. Servers before 2.0 send none. */
+const EXPECTED = "expected_bytes";
 const BYTES = { "content-type": "application/octet-stream" };
 const JSON_TYPE = { "content-type": "application/json" };
 
@@ -312,7 +323,8 @@ export async function askForSnapshot(directory: string, signal?: AbortSignal): P
   if (answer === undefined) return undefined;
   const { last_zxid: zxid, epoch } = answer.headers;
   const bytes = bodyOf(answer);
-  return { bytes, zxid: BigInt(`${zxid}`), epoch: Number(epoch), close: async () => void bytes.destroy() };
+  const totalBytes = Number(answer.headers[EXPECTED] ?? 0);
+  return { bytes, totalBytes, zxid: BigInt(`${zxid}`), epoch: Number(epoch), close: async () => void bytes.destroy() };
 }
 
 /** Asks the running server for the state of its drain. See {@link answerDrain}. @throws {@link Refusal} */

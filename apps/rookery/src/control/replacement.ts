@@ -2,18 +2,18 @@
  * The admin command `restore`: a snapshot replaces the data of a standalone server. The server stops for it and starts
  * again in the same process. The data from before stays beside it as a snapshot.
  */
-import { BackupError, type ZkTree } from "@rookery/backup";
-import { readSnapshot, replaceTree, replay } from "@rookery/backup/internal";
+import { BackupError } from "@rookery/backup";
+import { Journal, loadSnapshot, replaceTree, replay, Scratch, type SpooledTree } from "@rookery/backup/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { type Snapshot, writeState } from "./snapshots.ts";
 
 export class Replacement {
-  readonly tree: ZkTree;
+  readonly tree: SpooledTree;
   /** Resolves when clients are served from the new data. Rejects if it could not be installed. */
   readonly done: Promise<void>;
   #settle!: { resolve(): void; reject(error: Error): void };
 
-  constructor(tree: ZkTree) {
+  constructor(tree: SpooledTree) {
     this.tree = tree;
     this.done = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
@@ -46,12 +46,15 @@ export class Replacement {
  * @returns The snapshot's zxid, when clients are served from it.
  */
 export async function restoreSnapshot(
+  directory: string,
   bytes: AsyncIterable<Uint8Array>,
   onWanted: (replacement: Replacement) => void,
 ): Promise<bigint> {
+  using scratch = new Scratch(directory);
   let replacement: Replacement;
   try {
-    replacement = new Replacement(await readSnapshot(bytes, "the snapshot"));
+    const journal = await loadSnapshot(new Journal(scratch), bytes, "the snapshot");
+    replacement = new Replacement((await journal.finish()).tree);
   } catch (error) {
     if (!(error instanceof BackupError)) throw error;
     const { BadSnapshotError } = await import("@rookery/admin/internal");

@@ -50,7 +50,11 @@ export async function writeState(dataDirectory: string, engine: StorageEngine): 
   const zxid = zxidOf(snapshot.applied);
   const path = join(directory, `snapshot.${zxid.toString(16)}`);
   try {
-    await writeNewFile(path, whileSpaceLasts(directory, others, writeSnapshot(snapshot)), async () => {});
+    await writeNewFile(
+      path,
+      whileSpaceLasts(directory, others, writeSnapshot(snapshot, {}, directory)),
+      async () => {},
+    );
   } finally {
     snapshot.close();
   }

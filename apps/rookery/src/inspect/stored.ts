@@ -5,21 +5,22 @@ import { BackupDirectory, type Contents } from "@rookery/backup";
 import {
   contentsOfBackup,
   contentsOfState,
-  contentsOfZooKeeper,
   type DescribedTransaction,
   describeEntry,
   describeZooKeeper,
   entriesOfDirectory,
   readBlocks,
   readLog,
-  readSnapshot,
-  readZooKeeper,
+  Scratch,
+  spoolSnapshot,
+  spoolZooKeeper,
 } from "@rookery/backup/internal";
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { LogEntry } from "@rookery/storage";
 import { readStoredLog } from "@rookery/storage-lmdb/internal";
 import { IS_BACKUP, isBucket, isDirectoryName, type Keys, partAt, storeAt } from "../backup/location.ts";
 import { engineNameIn } from "../engine.ts";
+import { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { readStopped } from "../stored-data/source.ts";
 
@@ -58,6 +59,8 @@ export async function withContents<T>(
   use: (contents: Contents) => Promise<T>,
   keys: Keys = {},
 ): Promise<T> {
+  using scratch = new Scratch();
+  const progress = new Progress("reading");
   switch (await kindOf(path)) {
     case "data": {
       const engine = await readStopped(path);
@@ -70,13 +73,13 @@ export async function withContents<T>(
       }
     }
     case "backup":
-      return use(await contentsOfBackup(partAt(path, keys)));
+      return await use(await contentsOfBackup(scratch, partAt(path, keys)));
     case "backups":
       throw new Refusal(`${path} is a backup directory: name one of its full backups.`);
     case "zookeeper":
-      return use(contentsOfZooKeeper((await readZooKeeper({ dataDir: path })).tree));
+      return await use((await spoolZooKeeper(scratch, { dataDir: path }, { steps: progress.begin })).tree.contents());
     case "zookeeper snapshot":
-      return use(contentsOfZooKeeper(await readSnapshot(createReadStream(path), path)));
+      return await use((await spoolSnapshot(scratch, path, progress.begin)).contents());
     case "zookeeper log":
       throw new Refusal(`${path} is a log: rookery log ${path}`);
   }

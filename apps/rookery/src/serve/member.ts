@@ -199,7 +199,9 @@ async function runOnce(
     admin.attach(
       server.admin,
       () => takeSnapshot(directory, backups).finally(snapshotSpace.resume),
-      ensemble === undefined && takeover === undefined ? (bytes) => restoreSnapshot(bytes, onWanted) : undefined,
+      ensemble === undefined && takeover === undefined
+        ? (bytes) => restoreSnapshot(directory, bytes, onWanted)
+        : undefined,
     );
     if (ensemble !== undefined && sources?.file !== undefined)
       (await import("./dynamic-config-writer.ts")).followReconfigs(server, sources, logger);

@@ -4,14 +4,14 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createReadStream, existsSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { cp, lstat, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Contents, restore as restoreInto } from "@rookery/backup";
-import { contentsOfState, contentsOfZooKeeper, readSnapshot } from "@rookery/backup/internal";
+import { contentsOfState, Scratch, spoolSnapshot } from "@rookery/backup/internal";
 import { connect } from "@rookery/client";
 import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
@@ -51,7 +51,7 @@ async function pathsOf({ znodes }: Contents): Promise<string[]> {
 }
 
 async function pathsOfSnapshot(path: string): Promise<string[]> {
-  return pathsOf(contentsOfZooKeeper(await readSnapshot(createReadStream(path), path)));
+  return pathsOf((await spoolSnapshot(new Scratch(), path)).contents());
 }
 
 async function backUp(directory: string, target: string, incremental = false): Promise<void> {

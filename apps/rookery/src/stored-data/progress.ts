@@ -10,6 +10,8 @@ export class Progress {
   readonly #signal: AbortSignal | undefined;
   readonly #began = performance.now();
   #bytes = 0;
+  #totalBytes = 0;
+  #stepBegan = this.#began;
   #printedAt = 0;
 
   /** @param signal - If it is aborted, the next call to `add` throws and so ends the work. */
@@ -26,15 +28,29 @@ export class Progress {
     const { isTTY } = process.stderr;
     if (isTTY ? now - this.#printedAt < EVERY_MS : now - (this.#printedAt || this.#began) < LOGGED_EVERY_MS) return;
     this.#printedAt = now;
-    const line = `${this.#what}: ${sizeText(this.#bytes)}`;
+    const line = `${this.#what}: ${sizeText(this.#bytes)}${this.#outlook(now)}`;
     process.stderr.write(isTTY ? `\r\u001b[K${line}` : `${line}\n`);
   };
 
-  /** Counts the next step of the work from zero. Returns {@link add}. */
-  begin(what: string): (bytes: number) => void {
+  /**
+   * Counts the next step of the work from zero. Returns {@link add}. Can be passed on as a callback.
+   * @param totalBytes - About how many bytes the step has, or 0 if that is not known.
+   */
+  readonly begin = (what: string, totalBytes = 0): ((bytes: number) => void) => {
     this.#what = what;
     this.#bytes = 0;
+    this.#totalBytes = totalBytes;
+    this.#stepBegan = performance.now();
     return this.add;
+  };
+
+  /** The total is an estimate, so the step may outlast it. */
+  #outlook(nowMs: number): string {
+    const leftBytes = this.#totalBytes - this.#bytes;
+    if (leftBytes <= 0 || this.#bytes === 0) return "";
+    const seconds = Math.ceil(((nowMs - this.#stepBegan) / 1000) * (leftBytes / this.#bytes));
+    const time = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+    return ` of ${sizeText(this.#totalBytes)}, about ${time} left`;
   }
 
   /** Passes bytes on, and counts them. */

@@ -2,7 +2,7 @@
 import { basename, dirname } from "node:path";
 import { Readable } from "node:stream";
 import { takeFull, takeIncremental } from "@rookery/backup";
-import { readZooKeeper, replay, type ZooKeeperRange } from "@rookery/backup/internal";
+import { replay, type Scratch, type Steps, spoolZooKeeper, type ZooKeeperRange } from "@rookery/backup/internal";
 import { STATE_TABLES } from "@rookery/server";
 import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, ReadOptions, StorageEngine } from "@rookery/storage";
@@ -109,10 +109,11 @@ export async function readStopped(
 
 /** Reads ZooKeeper's files for a copy. @throws {@link Refusal} if acknowledged writes may be missing from them. */
 export async function readAllOfZooKeeper(
+  scratch: Scratch,
   range: ZooKeeperRange,
   accepted: Accepted | undefined,
-  onProgress?: (bytes: number) => void,
-): ReturnType<typeof readZooKeeper> {
+  steps: Steps,
+): ReturnType<typeof spoolZooKeeper> {
   const losses: Loss[] = [];
   let newer: readonly string[] = [];
   if (range.until === undefined) {
@@ -125,7 +126,7 @@ export async function readAllOfZooKeeper(
     );
     newer = accept([...running, ...(await writesOfRookery(dataDir))], accepted);
   }
-  const data = await readZooKeeper(range, onProgress);
+  const data = await spoolZooKeeper(scratch, range, { steps });
   if (data.missingLog !== undefined) losses.push({ text: data.missingLog, acceptedBy: "withoutLog" });
   if (data.isDigestRight === false) {
     const text = `The tree in ${range.dataDir} does not match the digest that ZooKeeper recorded, so writes are missing or corrupt. Use the data of another server.`;

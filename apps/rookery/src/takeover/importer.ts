@@ -1,17 +1,14 @@
-/**
- * Reads ZooKeeper's data in a process of its own. The full tree is in memory meanwhile, and that memory goes with the
- * process.
- */
+/** Reads ZooKeeper's data in a process of its own, so that the agent keeps answering, and can end the work at once. */
 
 import { once } from "node:events";
 import { startProgram } from "@rookery/server/internal";
 import type { EngineOptions } from "@rookery/storage";
-import { memoryOfProcess } from "@rookery/storage/internal";
 import type { Base, Cutover, Settings } from "@rookery/takeover";
 import { TakeoverError } from "@rookery/takeover";
 import { importBase } from "@rookery/takeover/internal";
 import { openEngine } from "../engine.ts";
 import { SEGMENT_BYTES } from "../stored-data/new-directory.ts";
+import { Progress } from "../stored-data/progress.ts";
 
 /** The subcommand with which the process is started. */
 const IMPORTER = "read-for-parent";
@@ -25,10 +22,7 @@ interface Request {
 type Reply = { readonly base: Base } | { readonly code: string | undefined; readonly message: string };
 
 export async function importElsewhere(request: Request, signal: AbortSignal): Promise<Base> {
-  // Node's own limit is too low for some million znodes. NODE_OPTIONS may name another.
-  const megabytes = Math.floor((0.6 * memoryOfProcess().processBytes) / 2 ** 20);
-  const heap = process.env.NODE_OPTIONS?.includes("--max-old-space-size") ? [] : [`--max-old-space-size=${megabytes}`];
-  const child = startProgram(process.execPath, [...heap, process.argv[1] as string, "takeover", IMPORTER], {
+  const child = startProgram(process.execPath, [process.argv[1] as string, "takeover", IMPORTER], {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
     signal,
     killSignal: "SIGKILL",
@@ -41,10 +35,7 @@ export async function importElsewhere(request: Request, signal: AbortSignal): Pr
   const [code, killedBy] = await once(child, "close");
   signal.throwIfAborted();
   if (reply === undefined) {
-    throw new TakeoverError(
-      "REFUSED",
-      `Importing ZooKeeper's data failed with ${killedBy ?? `code ${code}`}. It needs about 1 GB of memory for a million znodes.`,
-    );
+    throw new TakeoverError("REFUSED", `Importing ZooKeeper's data failed with ${killedBy ?? `code ${code}`}.`);
   }
   if ("base" in reply) return reply.base;
   throw Object.assign(new Error(reply.message), { code: reply.code });
@@ -59,7 +50,7 @@ export async function importForParent(): Promise<void> {
     // Writes may be paused meanwhile, so use small segments. With the usual size, 200 MB of zeros would be written
     // first.
     await using engine = await openEngine(undefined, { ...options, segmentBytes: SEGMENT_BYTES });
-    return { base: await importBase(engine, settings, cutover) };
+    return { base: await importBase(engine, settings, cutover, new Progress("importing").begin) };
   };
   const reply = await read().catch(({ code, message }: NodeJS.ErrnoException) => ({ code, message }));
   await new Promise((resolve) => process.send?.(reply, resolve));

@@ -71,6 +71,7 @@ export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
     tickTimeMs: server.tickTimeMs ?? DEFAULT_OPTIONS.tickTimeMs,
     reconfigEnabled: server.reconfigEnabled === true,
     comparesDigests: values["takeover.compareDigests"] ?? true,
+    directory,
     logger,
     async emptyEngine() {
       await removeLmdbData(directory);

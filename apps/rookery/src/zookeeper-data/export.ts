@@ -1,16 +1,19 @@
 /** `rookery export`: makes a data directory that ZooKeeper's servers can start from. */
 
 import { createReadStream, existsSync } from "node:fs";
-import { readdir, rm, rmdir, writeFile } from "node:fs/promises";
+import { readdir, rm, rmdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import {
   checkSnapshot,
+  countersIn,
   EPOCH_FILES,
   firstEpoch,
   replay,
+  type Scratch,
+  snapshotBytesOf,
   writeSnapshot,
-  writeTree,
+  writeSpooled,
   zxidOf,
 } from "@rookery/backup/internal";
 import { isFileManagerMetadata, makeDirectory, syncDirectory } from "@rookery/storage/internal";
@@ -22,6 +25,7 @@ import { writeNewFile } from "../stored-data/new-file.ts";
 import { type Answers, askOthers, newerWrites } from "../stored-data/other-servers.ts";
 import { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
+import { scratchFor } from "../stored-data/scratch-for.ts";
 import { isOnlyVoterIn, readAllOfZooKeeper, readStopped } from "../stored-data/source.ts";
 import { writesOfZooKeeper } from "../stored-data/takeover-sides.ts";
 
@@ -44,21 +48,26 @@ export async function exportData(request: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
   if (existsSync(version) && !(await readdir(version)).every(isFileManagerMetadata))
     throw new Refusal(`${version} is not empty: choose another directory.`);
-  const progress = new Progress("exporting");
+  const progress = new Progress("exporting", signal);
+  using scratch = scratchFor(target);
   const isZooKeepers = engineNameIn(directory) === undefined && existsSync(join(directory, "version-2"));
-  const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
-    ? await fromZooKeeper(request)
-    : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(request)));
+  const { bytes, totalBytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
+    ? await fromZooKeeper(request, scratch, progress)
+    : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(request, scratch)));
   // A standalone server continues at the snapshot's zxid, which is in its name. An ensemble opens the next epoch.
   const first = firstEpoch(Math.max(epoch, Number(zxid >> 32n)), Date.now());
   const snapshot = join(version, `snapshot.${(BigInt(first) << 32n).toString(16)}`);
+  progress.begin("exporting", totalBytes);
   try {
     await makeDirectory(version, 0o750);
     // ZooKeeper would take a partial snapshot for a complete one, so the file must appear atomically.
     await writeNewFile(
       snapshot,
       progress.counting(bytes),
-      async (draft) => void (await checkSnapshot(createReadStream(draft), draft, progress.begin("checking"))),
+      async (draft) => {
+        const onProgress = progress.begin("checking", (await stat(draft)).size);
+        await checkSnapshot(createReadStream(draft), draft, onProgress);
+      },
       signal,
     );
     for (const name of EPOCH_FILES) await writeFile(join(version, name), `${first}`, { flush: true } as object);
@@ -82,7 +91,7 @@ interface Exported extends ZooKeeperSnapshot {
   readonly warnings?: readonly string[];
 }
 
-async function fromStopped({ directory, config, accepted }: ExportRequest): Promise<Exported> {
+async function fromStopped({ directory, config, accepted }: ExportRequest, scratch: Scratch): Promise<Exported> {
   const engine = await readStopped(directory, { mayLackLog: true });
   try {
     const losses = [...(await logLosses(directory, engine)), ...(await writesOfZooKeeper(directory))];
@@ -93,7 +102,8 @@ async function fromStopped({ directory, config, accepted }: ExportRequest): Prom
     await replay(engine, engine.log.last.index, true);
     const snapshot = engine.state.snapshot();
     return {
-      bytes: Readable.from(writeSnapshot(snapshot, { digest: false }), { objectMode: false }),
+      bytes: Readable.from(writeSnapshot(snapshot, { digest: false }, scratch.directory), { objectMode: false }),
+      totalBytes: snapshotBytesOf(countersIn(snapshot)),
       zxid: zxidOf(snapshot.applied),
       epoch: engine.meta.acceptedEpoch,
       warnings,
@@ -119,11 +129,16 @@ function lossesOfOthers(answers: Answers): readonly Loss[] {
   return [...losses, { text, acceptedBy: "withoutNewerWrites" }];
 }
 
-async function fromZooKeeper({ directory, logDirectory, accepted }: ExportRequest): Promise<Exported> {
+async function fromZooKeeper(
+  { directory, logDirectory, accepted }: ExportRequest,
+  scratch: Scratch,
+  progress: Progress,
+): Promise<Exported> {
   const range = { dataDir: directory, dataLogDir: logDirectory };
-  const { tree, epoch, warnings } = await readAllOfZooKeeper(range, accepted);
+  const { tree, epoch, warnings } = await readAllOfZooKeeper(scratch, range, accepted, progress.begin);
   return {
-    bytes: Readable.from(writeTree(tree, { digest: false }), { objectMode: false }),
+    bytes: Readable.from(writeSpooled(tree, { digest: false }), { objectMode: false }),
+    totalBytes: snapshotBytesOf(tree.totals),
     zxid: tree.zxid,
     epoch,
     warnings,

@@ -1,10 +1,10 @@
 /** `rookery import`: makes a data directory from the data of a stopped ZooKeeper server. */
 import { stat } from "node:fs/promises";
-import { importTree } from "@rookery/backup";
-import { type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
+import { importSpooled, type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
 import type { Accepted } from "../stored-data/losses.ts";
 import { fillDirectory } from "../stored-data/new-directory.ts";
 import { Progress } from "../stored-data/progress.ts";
+import { scratchFor } from "../stored-data/scratch-for.ts";
 import { readAllOfZooKeeper } from "../stored-data/source.ts";
 
 export interface ImportRequest extends ZooKeeperRange {
@@ -19,14 +19,13 @@ export interface ImportRequest extends ZooKeeperRange {
 /** Returns lines that say what was done, and what was skipped. */
 export async function importData(request: ImportRequest): Promise<readonly string[]> {
   const { directory, sid, storageEngine, signal, accepted, ...from } = request;
-  const reading = new Progress("reading", signal);
-  const { tree, epoch, transactions, warnings } = await readAllOfZooKeeper(from, accepted, reading.add);
-  reading.end();
-  const writing = new Progress("writing", signal);
+  const progress = new Progress("importing", signal);
+  using scratch = scratchFor(directory);
+  const { tree, epoch, transactions, warnings } = await readAllOfZooKeeper(scratch, from, accepted, progress.begin);
   const position = await fillDirectory(
     directory,
     sid,
-    (engine) => importTree(engine, tree, epoch, writing.add),
+    (engine) => importSpooled(engine, tree, epoch, progress.begin),
     storageEngine,
   );
   const sessions = tree.sessions.size === 0 ? "" : `, ${tree.sessions.size} open sessions`;
@@ -34,6 +33,6 @@ export async function importData(request: ImportRequest): Promise<readonly strin
   return [
     ...warnings,
     `Imported ${what} up to zxid ${zxidText(position)} (${transactions} transactions of the log${sessions}) into ${directory} ` +
-      `(${writing.end()}).`,
+      `(${progress.end()}).`,
   ];
 }

@@ -8,9 +8,17 @@ import { quorumSystemOf } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { foundersId } from "@rookery/storage/internal";
 import { Tree } from "@rookery/tree";
-import { STAT } from "@rookery/tree/internal";
-import { readZooKeeper, type ZkTransaction, type ZkTree } from "@rookery/zookeeper-files";
-import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files/internal";
+import { CONFIG_PATH, STAT } from "@rookery/tree/internal";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
+import {
+  fromZooKeeper,
+  readLog,
+  Scratch,
+  type Steps,
+  spoolZooKeeper,
+  type ZkNode,
+  zooKeeperFiles,
+} from "@rookery/zookeeper-files/internal";
 import { CONTROL_PATH } from "../control-messages.ts";
 import { cutoverOf, newSecret } from "../control-znodes.ts";
 import { type Settings, serversOf, votesText } from "../settings.ts";
@@ -29,19 +37,17 @@ export async function importBase(
   engine: StorageEngine,
   settings: Settings,
   wanted: Cutover | "stored" | "end",
+  steps?: Steps,
 ): Promise<Base> {
   const asked =
-    wanted === "stored"
-      ? ((await loggedCutover(settings)) ?? storedCutover((await read(settings, undefined)).tree))
-      : wanted;
-  const { tree, isDigestRight } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
-  if (asked !== "end" && storedCutover(tree).secret !== asked.secret)
+    wanted === "stored" ? ((await loggedCutover(settings)) ?? (await savedCutover(settings, steps))) : wanted;
+  using scratch = new Scratch(settings.dataDir);
+  const until = asked === "end" ? undefined : BigInt(asked.zxid);
+  const { tree, isDigestRight, control } = await read(scratch, settings, until, steps);
+  if (asked !== "end" && cutoverIn(control).secret !== asked.secret)
     throw new TakeoverError("STALE", `${settings.dataDir} has the data of another ensemble.`);
   const cutover = asked === "end" ? { zxid: hex(tree.zxid), timeMs: Date.now(), secret: newSecret() } : asked;
-  // A ZooKeeper server of an ensemble sets its configuration znode to this version at its start. Its first snapshot
-  // predates that.
-  if (asked !== "end") tree.find("/zookeeper/config")?.stored.writeInt32BE(-1, STAT.version);
-  await installTree(engine, tree);
+  await installTree(engine, tree, steps);
   const base = { mark: cutover, digest: await countDigest(engine), hasDigests: isDigestRight !== undefined };
   // This id identifies backups of the copy.
   await engine.writeMeta({ ...engine.meta, clusterId: identityOf(settings, base).clusterId });
@@ -75,8 +81,16 @@ export function identityOf(settings: Settings, { mark: cutover, digest }: Base):
   return { clusterId: foundersId(founders), founders, nonce: nonceOf(settings.sid) };
 }
 
-async function read({ dataDir, dataLogDir, comparesDigests }: Settings, until: bigint | undefined) {
-  const data = await readZooKeeper({ dataDir, dataLogDir, until }).catch((cause) => {
+async function read(scratch: Scratch, settings: Settings, until: bigint | undefined, steps: Steps | undefined) {
+  const { dataDir, dataLogDir, comparesDigests } = settings;
+  let control: ZkNode | undefined;
+  const visit = (path: string, node: ZkNode) => {
+    if (path === CONTROL_PATH) control = node;
+    // A ZooKeeper server of an ensemble sets its configuration znode to this version at its start. Its first snapshot
+    // predates that.
+    if (path === CONFIG_PATH && until !== undefined) node.stored.writeInt32BE(-1, STAT.version);
+  };
+  const data = await spoolZooKeeper(scratch, { dataDir, dataLogDir, until }, { visit, steps }).catch((cause) => {
     if (codeOf(cause) !== "OUT_OF_RANGE" && codeOf(cause) !== "DAMAGED") throw cause;
     throw new TakeoverError("STALE", messageOf(cause), { cause });
   });
@@ -88,7 +102,12 @@ async function read({ dataDir, dataLogDir, comparesDigests }: Settings, until: b
       `${dataLogDir ?? dataDir} has no log of ZooKeeper's, or only an old one, so acknowledged writes may be missing. Correct dataLogDir. If the log is lost, or no client has ever connected, use rookery import --without-log.`,
     );
   if (data.isDigestRight === false && comparesDigests) throw new TakeoverError("DIFFERS", data.warnings.join(" "));
-  return data;
+  return { ...data, control };
+}
+
+async function savedCutover(settings: Settings, steps: Steps | undefined): Promise<Cutover> {
+  using scratch = new Scratch(settings.dataDir);
+  return cutoverIn((await read(scratch, settings, undefined, steps)).control);
 }
 
 /**
@@ -121,8 +140,8 @@ function changeOfCutover(from: ZkTransaction): { readonly cutover: Cutover | und
   );
 }
 
-function storedCutover(tree: ZkTree): Cutover {
-  const znode = tree.find(CONTROL_PATH)?.as(CONTROL_PATH);
+function cutoverIn(control: ZkNode | undefined): Cutover {
+  const znode = control?.as(CONTROL_PATH);
   const cutover =
     znode &&
     cutoverOf(znode.data, znode.stat.readBigInt64BE(STAT.mzxid), Number(znode.stat.readBigInt64BE(STAT.mtime)));

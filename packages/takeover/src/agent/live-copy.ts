@@ -60,7 +60,7 @@ export class LiveCopy {
     if (!settings.comparesDigests) return copy;
     const snapshot = engine.state.snapshot();
     try {
-      copy.#digest = await ZkDigest.of(contentsOfState(snapshot));
+      copy.#digest = await ZkDigest.of(contentsOfState(snapshot, settings.dataDir));
     } finally {
       snapshot.close();
     }

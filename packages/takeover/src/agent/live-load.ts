@@ -2,35 +2,27 @@
  * Measures ZooKeeper's load from its four-letter words and its files. `core/capacity.ts` compares it with Rookery's
  * limits.
  */
-import { stat } from "node:fs/promises";
-import { getHeapStatistics } from "node:v8";
 import { WatchManager } from "@rookery/tree";
-import { readZooKeeper, type ZkTree } from "@rookery/zookeeper-files";
-import { zooKeeperFiles } from "@rookery/zookeeper-files/internal";
+import { Scratch, spoolZooKeeper } from "@rookery/zookeeper-files/internal";
 import type { Finding } from "../control-messages.ts";
 import { compareLoad, type Largest, type LiveLoad } from "../core/capacity.ts";
 import type { Host } from "../host.ts";
-import { localAddress, othersAddresses, type Settings, serversOf } from "../settings.ts";
+import { localAddress, othersAddresses, serversOf } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
 import { type Srvr, srvrOf } from "../zookeeper/srvr.ts";
 
-/** What a znode takes in memory while ZooKeeper's files are read, without its data. */
-const ZNODE_BYTES = 1000;
 /**
  * ZooKeeper counts its watches, but listing their paths is expensive. So a sample with a typical path length is
  * measured instead.
  */
 const SAMPLE = { watches: 4096, pathLength: 60 };
 
-/**
- * @param readsTree - Whether to find the largest znode and list. That loads the full tree, which only a short-lived
- *   process should do.
- */
+/** @param readsTree - Whether to find the largest znode and list. That reads all of ZooKeeper's data. */
 export async function checkCapacity(host: Host, srvr: Srvr, readsTree: boolean): Promise<readonly Finding[]> {
   const limits = host.memberLimits?.();
   if (limits === undefined) return [];
   const load = await loadOf(host, srvr);
-  const largest = readsTree ? await readLargest(host.settings, srvr).catch(messageOf) : undefined;
+  const largest = readsTree ? await readLargest(host).catch(messageOf) : undefined;
   if (typeof largest !== "string") return compareLoad(load, largest, limits);
   const text = `the largest znode and list are not compared with Rookery's limits: ${largest}`;
   return [...compareLoad(load, undefined, limits), { level: "note", text }];
@@ -55,27 +47,23 @@ async function loadOf(host: Host, own: Srvr): Promise<LiveLoad> {
   };
 }
 
-async function readLargest(settings: Settings, { znodes }: Srvr): Promise<Largest> {
-  const newest = (await zooKeeperFiles(settings)).snapshots.at(-1);
-  const snapshotBytes = newest === undefined ? 0 : (await stat(newest.path)).size;
-  if (znodes * ZNODE_BYTES + snapshotBytes > getHeapStatistics().heap_size_limit)
-    throw new Error("the tree is too large for this process. Raise NODE_OPTIONS=--max-old-space-size=MEGABYTES");
-  const { dataDir, dataLogDir } = settings;
-  return largestIn((await readZooKeeper({ dataDir, dataLogDir })).tree);
-}
-
-function largestIn({ root }: ZkTree): Largest {
-  let data = { path: "/", bytes: root.dataLength };
+async function readLargest({ settings: { dataDir, dataLogDir }, steps }: Host): Promise<Largest> {
+  using scratch = new Scratch(dataDir);
+  const { tree } = await spoolZooKeeper(scratch, { dataDir, dataLogDir }, { steps });
+  let data = { path: "/", bytes: 0 };
   let list = { path: "/", bytes: 0 };
-  const parents = [{ path: "", node: root }];
-  for (let parent = parents.pop(); parent !== undefined; parent = parents.pop()) {
-    let bytes = 0;
-    for (const [name, node] of parent.node.children ?? []) {
-      bytes += 4 + Buffer.byteLength(name);
-      if (node.dataLength > data.bytes) data = { path: `${parent.path}/${name}`, bytes: node.dataLength };
-      if (node.children !== undefined) parents.push({ path: `${parent.path}/${name}`, node });
-    }
-    if (bytes > list.bytes) list = { path: parent.path || "/", bytes };
+  let siblings = { path: "", bytes: 0 };
+  // The children of one parent are adjacent.
+  for await (const znode of tree.contents(steps, "measuring").znodes()) {
+    const { path } = znode;
+    const bytes = znode.data?.length ?? 0;
+    if (bytes > data.bytes) data = { path, bytes };
+    if (path === "/") continue;
+    const slash = path.lastIndexOf("/");
+    const parent = path.slice(0, slash) || "/";
+    if (parent !== siblings.path) siblings = { path: parent, bytes: 0 };
+    siblings.bytes += 4 + Buffer.byteLength(path.slice(slash + 1));
+    if (siblings.bytes > list.bytes) list = siblings;
   }
   return { data, list };
 }

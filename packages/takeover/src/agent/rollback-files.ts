@@ -77,7 +77,8 @@ export async function writeSnapshotFile(
   const pin = engine.log.pin(position.index);
   try {
     // ZooKeeper checks its full tree against the digest. A server that writes no digests cannot read one.
-    const chunks = writeSnapshot(snapshot, { digest: record.base?.hasDigests === true, anyCharset: true, onZnode });
+    const parts = { digest: record.base?.hasDigests === true, anyCharset: true, onZnode };
+    const chunks = writeSnapshot(snapshot, parts, settings.dataDir);
     const path = join(snapshotDirectory(settings), `snapshot.${zxidOf(position).toString(16)}`);
     await files.write(path, chunks).finally(() => snapshot.close());
     return { position, pin, capacity, path, znodes, digest };

@@ -6,15 +6,19 @@ import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { foundersId } from "@rookery/storage/internal";
 import { Tree } from "@rookery/tree";
-import type { ZkTree } from "@rookery/zookeeper-files";
-import { contentsOfState, ZkDigest } from "@rookery/zookeeper-files/internal";
+import type { SpooledTree, Steps } from "@rookery/zookeeper-files/internal";
 import { ZOOKEEPER } from "./joining.ts";
 
 const CACHE_BYTES = 1 << 20;
 
 /** Fills an empty engine. @param nonce - Random, so that backups of two runs differ. */
-export async function installState(engine: StorageEngine, from: ZkTree, nonce: number): Promise<void> {
-  await installTree(engine, from);
+export async function installState(
+  engine: StorageEngine,
+  from: SpooledTree,
+  nonce: number,
+  steps: Steps,
+): Promise<void> {
+  await installTree(engine, from, steps);
   // A member serves only in an epoch that its own leader has opened.
   const tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
   tree.setConsensus(writeEpochs(readEpochs(tree.consensus).map((row) => ({ ...row, leader: ZOOKEEPER }))));
@@ -22,16 +26,6 @@ export async function installState(engine: StorageEngine, from: ZkTree, nonce: n
   await engine.state.commit(changes, applied);
   const founders = [{ sid: ZOOKEEPER, nonce }];
   await engine.writeMeta({ ...engine.meta, founders, belongs: true, clusterId: foundersId(founders) });
-}
-
-/** ZooKeeper's digest of the engine's state. */
-export async function digestIn({ state }: StorageEngine): Promise<ZkDigest> {
-  const snapshot = state.snapshot();
-  try {
-    return await ZkDigest.of(contentsOfState(snapshot));
-  } finally {
-    snapshot.close();
-  }
 }
 
 /** @param zooKeepers - The settings of ZooKeeper's own servers. */

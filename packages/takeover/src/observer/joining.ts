@@ -6,8 +6,8 @@
 
 import { OpCode } from "@rookery/protocol/client";
 import { STAT } from "@rookery/tree/internal";
-import type { ZkTransaction, ZkTree } from "@rookery/zookeeper-files";
-import { isGap } from "@rookery/zookeeper-files/internal";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
+import { type Finishing, isGap, type Journal } from "@rookery/zookeeper-files/internal";
 import { hex, refusal, TakeoverError } from "../takeover-error.ts";
 import { CONFIG, effectiveText, idsIn, versionIn } from "./config-text.ts";
 import { ack, PACKET, type Packet, ping, transactionIn } from "./packets.ts";
@@ -34,8 +34,14 @@ export interface ObserverPosition {
   readonly config: string;
 }
 
-/** The result of the synchronisation: the full state, which is exact, or the transactions that the observer lacked. */
-export type SyncResult = ObserverPosition & ({ readonly tree: ZkTree } | { readonly missed: readonly ZkTransaction[] });
+/** The leader's full state, which is exact once it is finished with `how`. */
+export interface SentState {
+  readonly journal: Journal;
+  readonly how: Finishing;
+}
+
+/** The result of the synchronisation: the full state, or the transactions that the observer lacked. */
+export type SyncResult = ObserverPosition & (SentState | { readonly missed: readonly ZkTransaction[] });
 
 export interface Joiner {
   readonly id: number;
@@ -53,7 +59,7 @@ export class Synchronizer {
   #zxid: bigint;
   #config: string;
   #reported = "";
-  #tree: ZkTree | undefined;
+  #journal: Journal | undefined;
   readonly #missed: ZkTransaction[] = [];
   #bytes = 0;
   /** An observer is sent each proposal together with its commit. */
@@ -66,10 +72,10 @@ export class Synchronizer {
   }
 
   /** The state that has followed a SNAP. It may hold parts of the transactions that come next. */
-  onState(tree: ZkTree, zxid: bigint): void {
-    this.#tree = tree;
+  onState(journal: Journal, zxid: bigint): void {
+    this.#journal = journal;
     this.#zxid = zxid;
-    this.#config = Buffer.from(tree.find(CONFIG)?.data ?? []).toString();
+    this.#config = journal.savedConfig;
   }
 
   /**
@@ -116,8 +122,8 @@ export class Synchronizer {
     if (!isNewTransaction(this.#zxid, transaction)) return;
     this.#zxid = transaction.zxid;
     if (transaction.type === OpCode.reconfig) this.#config = configBehind(transaction);
-    if (this.#tree !== undefined) {
-      this.#tree.apply(transaction);
+    if (this.#journal !== undefined) {
+      this.#journal.apply(transaction);
       return;
     }
     this.#missed.push(transaction);
@@ -126,24 +132,24 @@ export class Synchronizer {
   }
 
   #end(): SyncResult {
-    const tree = this.#tree;
+    const journal = this.#journal;
     const zxid = this.#zxid;
     const config = effectiveText(this.#config, this.#reported, { ...this.#joiner, zxid });
-    if (tree === undefined) {
+    if (journal === undefined) {
       if (config !== this.#config) throw new TakeoverError("STALE", "the leader has other server lines than before");
       return { zxid, config, missed: this.#missed };
     }
-    const node = tree.find(CONFIG);
-    if (node !== undefined && config !== this.#config) {
+    const isRewritten = config !== this.#config;
+    const visit: Finishing["visit"] = (path, node) => {
+      if (!isRewritten || path !== CONFIG) return;
       node.data = Buffer.from(config);
       node.stored.writeBigInt64BE(versionIn(config), STAT.mzxid);
       node.stored.writeInt32BE(-1, STAT.version);
-    }
+    };
     // A leader reports the start of its epoch to clients, which may then connect here with that zxid.
     const start = BigInt(this.#joiner.epoch) << 32n;
-    tree.zxid = zxid > start ? zxid : start;
-    tree.countQuotas();
-    return { zxid, config, tree };
+    journal.zxid = zxid > start ? zxid : start;
+    return { zxid, config, journal, how: { countsQuotas: true, visit } };
   }
 }
 

@@ -7,19 +7,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { EnsembleMember, EnsembleOptions, Logger, OwnPeers } from "@rookery/server";
 import { addressesOf, RUNTIME } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
-import type { ZkTree } from "@rookery/zookeeper-files";
-import { readSentState } from "@rookery/zookeeper-files/internal";
+import { Journal, readSentState, Scratch } from "@rookery/zookeeper-files/internal";
 import type { Member } from "../host.ts";
 import { formatHostPort, type HostPort, idOf, isEveryAddress } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
 import { serversIn } from "./config-text.ts";
 import { Digests } from "./digests.ts";
-import { digestIn, ensembleOf, installState } from "./first-state.ts";
+import { ensembleOf, installState } from "./first-state.ts";
 import { type Handshake, openHandshake } from "./handshake.ts";
 import {
   BACKLOG_BYTES_MAX,
   type ObserverPosition,
   refuseTaken,
+  type SentState,
   Synchronizer,
   type SyncResult,
   ZOOKEEPER,
@@ -40,6 +40,8 @@ export interface ObserverHost {
   readonly comparesDigests: boolean;
   /** How many bytes of transactions may wait for the member. Default: 256 MiB. */
   readonly backlogBytesMax?: number;
+  /** For the temporary files that hold the leader's state. Default: the system's directory for those. */
+  readonly directory?: string;
   readonly logger: Logger;
   /** Opens an empty engine. The previous one is closed. */
   emptyEngine(): Promise<StorageEngine>;
@@ -79,6 +81,22 @@ export async function observe(host: ObserverHost, signal: AbortSignal): Promise<
   } finally {
     signal.removeEventListener("abort", stop);
     handshake.close();
+  }
+}
+
+async function synchronise(link: Link, joining: Synchronizer, scratch: Scratch): Promise<SyncResult> {
+  for (;;) {
+    const packet = await link.packet();
+    if (packet.type !== PACKET.snap) {
+      const synced = joining.onPacket(packet);
+      if (synced !== undefined) return synced;
+      continue;
+    }
+    const journal = new Journal(scratch);
+    await readSentState(journal, link.source);
+    joining.onState(journal, packet.zxid);
+    const signature = await link.read((input) => input.string(), 4 + SIGNATURE.length);
+    if (signature !== SIGNATURE) throw new Error("the leader's state lacks its signature");
   }
 }
 
@@ -203,31 +221,25 @@ class Observer {
     const held = before?.held;
     const joining = new Synchronizer({ id, epoch, isDynamic: reconfigEnabled, held, backlogBytesMax, send: link.send });
     link.send(ackEpoch(held?.zxid ?? 0n));
-    let synced: SyncResult | undefined;
-    while (synced === undefined) {
-      const packet = await link.packet();
-      if (packet.type !== PACKET.snap) {
-        synced = joining.onPacket(packet);
-        continue;
-      }
-      joining.onState(await readSentState(link.source), packet.zxid);
-      const signature = await link.read((input) => input.string(), 4 + SIGNATURE.length);
-      if (signature !== SIGNATURE) throw new Error("the leader's state lacks its signature");
-    }
+    const scratch = new Scratch(this.#host.directory);
+    const synced = await synchronise(link, joining, scratch).catch((error) => {
+      scratch[Symbol.dispose]();
+      throw error;
+    });
     const { zxid, config } = synced;
-    const by = "tree" in synced ? "SNAP" : "DIFF";
+    const by = "journal" in synced ? "SNAP" : "DIFF";
     logger.info(
       { code: "OBSERVER_JOINED", leader: formatHostPort(link.endpoint), epoch, zxid: hex(zxid), by },
       "the observer has joined ZooKeeper's leader",
     );
     this.#epoch = epoch;
-    const peer = "tree" in synced ? this.#startOver(synced.tree, { zxid, config }) : (before as ZooKeeperPeer);
+    const peer = "journal" in synced ? this.#startOver(synced, scratch, { zxid, config }) : (before as ZooKeeperPeer);
     peer.onJoined(epoch, "missed" in synced ? synced.missed : [], link.send);
     return peer;
   }
 
   /** Replaces the member by one with this state. Meanwhile the leader's packets are still read and answered. */
-  #startOver(tree: ZkTree, held: ObserverPosition): ZooKeeperPeer {
+  #startOver(state: SentState, scratch: Scratch, held: ObserverPosition): ZooKeeperPeer {
     const { id, backlogBytesMax = BACKLOG_BYTES_MAX } = this.#host;
     const onFailure = (error: Error) => {
       const isAgain = this.#hasDiffered && codeOf(error) === "DIFFERS";
@@ -239,20 +251,23 @@ class Observer {
     const firstCxid = randomInt(CXID_MIN);
     const peer = new ZooKeeperPeer({ id, held, firstCxid, backlogBytesMax, runtime: RUNTIME, onFailure });
     this.#peer = peer;
-    this.#life = this.#live(tree, peer);
+    this.#life = this.#live(state, scratch, peer);
     return peer;
   }
 
-  async #live(tree: ZkTree, peer: ZooKeeperPeer): Promise<() => Promise<void>> {
+  async #live({ journal, how }: SentState, scratch: Scratch, peer: ZooKeeperPeer): Promise<() => Promise<void>> {
     const host = this.#host;
     let engine: StorageEngine | undefined;
     let member: Pick<Member, "ended" | "stop"> | undefined;
     let isStopping = false;
     try {
+      using _ = scratch;
       await (await this.#life)();
+      const steps = () => () => this.#over.signal.throwIfAborted();
+      const { tree, digest } = await journal.finish({ ...how, needsDigest: host.comparesDigests, steps });
       engine = await host.emptyEngine();
-      await installState(engine, tree, randomInt(1, 2 ** 48 - 1));
-      if (host.comparesDigests) peer.digests = new Digests(await digestIn(engine), host.logger);
+      await installState(engine, tree, randomInt(1, 2 ** 48 - 1), steps);
+      if (digest !== undefined) peer.digests = new Digests(digest, host.logger);
       this.#over.signal.throwIfAborted();
       const started = await host.startMember(engine, ensembleOf(host.ensemble, host.id, host.tickTimeMs), peer);
       if (typeof started === "number") this.end(started);

@@ -1,5 +1,5 @@
 /**
- * A stored state without a tree around it. {@link StoredState} reads its rows as znodes, and
+ * A stored state without a tree around it. {@link znodeReader} reads its rows as znodes, and
  * {@link rowsOfState} makes the rows of a new state from znodes that come from elsewhere. Backups, exports and imports
  * use this. They see a whole state once, in the order of its keys.
  */
@@ -8,7 +8,7 @@ import type { StateChange, StateReader } from "@rookery/storage";
 import { AclList, OPEN_ACL_BYTES } from "../acl.ts";
 import { dueOf } from "../writes/due.ts";
 import { decodeRecord, encodeRecord, KIND, type Kind, longNameOf, Znode } from "../znode.ts";
-import { headerRow } from "./meta.ts";
+import { type Counters, headerIn, headerRow } from "./meta.ts";
 import { ALL_KEYS } from "./scanner.ts";
 import {
   aclBytesKey,
@@ -44,56 +44,66 @@ export interface StoredZnode {
   readonly stat: Buffer;
 }
 
-/** Reads the rows of a state as znodes. It keeps the paths of all znodes that have children, and every ACL list. */
-export class StoredState {
-  /** Timeouts by session. */
-  readonly sessions = new Map<bigint, number>();
-  readonly #znode = this.znodeReader();
-  readonly #lists = new Map<number, Uint8Array>([[1, OPEN_ACL_BYTES]]);
+export interface NumberedZnode extends StoredZnode {
+  readonly aclId: number;
+}
 
-  /**
-   * Takes in a row of the tables of ACL lists and sessions. They must be known before the first znode. Ignores other
-   * tables.
-   */
-  learn(table: number, key: Uint8Array, value: Uint8Array): void {
-    const bytes = Buffer.from(key.buffer, key.byteOffset, key.length);
-    if (table === TABLE.acl && key[0] === 0) this.#lists.set(readId(bytes, 1), Uint8Array.from(value.subarray(4)));
-    else if (table === TABLE.session) {
-      this.sessions.set(bytes.readBigInt64BE(0), sessionIn(value).timeoutMs);
-    }
-  }
+/** The id of the open ACL, which has no row. */
+export const OPEN_ACL_ID = 1;
+/** The keys of {@link TABLE.acl} that lead from an id to its list. */
+export const ACL_LISTS = { from: Uint8Array.of(0), to: Uint8Array.of(1) };
 
-  /** Reads a row of the table of znodes. The rows must come in the order of their keys. The result holds copies. */
-  znode(key: Uint8Array, value: Uint8Array): StoredZnode {
-    return this.#znode(key, value);
-  }
+/** Reads a row within {@link ACL_LISTS}. The bytes are a view. */
+export function aclListIn(key: Uint8Array, value: Uint8Array): { readonly id: number; readonly bytes: Uint8Array } {
+  return { id: readId(Buffer.from(key), 1), bytes: value.subarray(4) };
+}
 
-  /**
-   * Like {@link StoredState.znode}, for one pass over the table. Several passes may be under way at once. Each keeps
-   * only the paths of the parents whose children are still to come.
-   */
-  znodeReader(): (key: Uint8Array, value: Uint8Array) => StoredZnode {
-    // The path of the root is empty here, so that a slash and a name behind it make a path.
-    const parents = new Map<number, string>([[0, ""]]);
-    let lastParent = 0;
-    return (key, value) => {
-      const parent = parentInKey(key);
-      // The children of one parent are adjacent.
-      if (parent > lastParent && lastParent !== 0) parents.delete(lastParent);
-      lastParent = parent;
-      const above = parents.get(parent);
-      if (above === undefined) throw new Error(`the state holds a znode below id ${parent}, which is absent`);
-      const name = nameInKey(key) ?? longNameOf(value);
-      const path = name === "" ? "/" : `${above}/${name}`;
-      const node = new Znode(path, name, parent, OPEN);
-      const { aclId } = decodeRecord(node, value);
-      if (node.numChildren > 0) parents.set(node.id, name === "" ? "" : path);
-      const acl = this.#lists.get(aclId);
-      if (acl === undefined) throw new Error(`${path} has ACL ${aclId}, which the state does not hold`);
-      const { kind, owner, ttlMs, storedCversion: created } = node;
-      return { path, kind, data: node.data(), acl, owner, ttlMs, created, stat: node.wire.subarray(node.stat) };
-    };
-  }
+/** A copy of the list with this id. */
+export function aclBytesIn(state: StateReader, id: number): Uint8Array | undefined {
+  const value = state.get(TABLE.acl, aclIdKey(id));
+  return value && Buffer.from(value.subarray(4));
+}
+
+/** How much a state holds. `dataBytes` counts paths and data. */
+export function countersIn(state: StateReader): NewState["totals"] {
+  return headerIn(state)?.counters ?? { nodeCount: 0, ephemeralCount: 0, dataBytes: 0 };
+}
+
+export function sessionOfRow(key: Uint8Array, value: Uint8Array): [id: bigint, timeoutMs: number] {
+  return [Buffer.from(key).readBigInt64BE(0), sessionIn(value).timeoutMs];
+}
+
+/** Keeps the paths of the parents whose children are still to come. A tree may have millions of them. */
+export interface ParentPaths {
+  add(id: number, path: string): void;
+  /** The ids of the calls ascend. */
+  take(id: number): string | undefined;
+}
+
+/** Makes a reader for one pass over the table of znodes, in the order of its keys. Its results hold copies. */
+export function znodeReader(
+  parents: ParentPaths,
+  aclOf: (id: number) => Uint8Array | undefined,
+): (key: Uint8Array, value: Uint8Array) => NumberedZnode {
+  // The path of the root is empty here, so that a slash and a name behind it make a path.
+  let above: { readonly id: number; readonly path: string | undefined } = { id: 0, path: "" };
+  let list: { readonly id: number; readonly acl: Uint8Array | undefined } = { id: OPEN_ACL_ID, acl: OPEN_ACL_BYTES };
+  return (key, value) => {
+    const parent = parentInKey(key);
+    // The children of one parent are adjacent.
+    if (parent !== above.id) above = { id: parent, path: parents.take(parent) };
+    if (above.path === undefined) throw new Error(`the state holds a znode below id ${parent}, which is absent`);
+    const name = nameInKey(key) ?? longNameOf(value);
+    const path = name === "" ? "/" : `${above.path}/${name}`;
+    const node = new Znode(path, name, parent, OPEN);
+    const { aclId } = decodeRecord(node, value, Buffer.allocUnsafe);
+    if (node.numChildren > 0) parents.add(node.id, name === "" ? "" : path);
+    if (aclId !== list.id) list = { id: aclId, acl: aclId === OPEN_ACL_ID ? OPEN_ACL_BYTES : aclOf(aclId) };
+    const { acl } = list;
+    if (acl === undefined) throw new Error(`${path} has ACL ${aclId}, which the state does not hold`);
+    const { kind, owner, ttlMs, storedCversion: created } = node;
+    return { path, kind, data: node.data(), acl, aclId, owner, ttlMs, created, stat: node.wire.subarray(node.stat) };
+  };
 }
 
 /** A znode from which a new state is made. */
@@ -111,11 +121,26 @@ export interface NewZnode {
    * and cversion.
    */
   wire(): Buffer;
-  readonly children: ReadonlyMap<string, NewZnode> | undefined;
+}
+
+/** A znode with its place in a new state. */
+export interface PlacedZnode {
+  readonly id: number;
+  /** 0 for the root. */
+  readonly parentId: number;
+  readonly path: string;
+  readonly aclId: number;
+  readonly children: number;
+  readonly znode: NewZnode;
 }
 
 export interface NewState {
-  readonly root: NewZnode;
+  readonly totals: Pick<Counters, "nodeCount" | "ephemeralCount" | "dataBytes">;
+  /** In the order of their keys, with ids that count up from 1. */
+  znodes(): Iterable<PlacedZnode>;
+  readonly listCount: number;
+  /** The ACL lists, with ids that count up from the one after {@link OPEN_ACL_ID}. */
+  lists(): Iterable<{ readonly id: number; readonly uses: number; readonly bytes: Uint8Array }>;
   /** Timeouts by session. */
   readonly sessions: ReadonlyMap<bigint, number>;
   /** The hashes of the sessions' passwords, for those that have one. */
@@ -136,124 +161,57 @@ export function passwordHashesIn(state: StateReader): ReadonlyMap<bigint, Uint8A
   return hashes;
 }
 
-interface Numbered {
-  readonly id: number;
-  readonly path: string;
-  readonly znode: NewZnode;
+/** Sorts rows by table and key. There may be more of them than memory holds. */
+export interface RowSorter {
+  add(table: number, key: Uint8Array, value: Uint8Array): void;
+  sorted(): Iterable<StateChange>;
 }
 
 /**
  * The rows of a state, in the order in which an installation takes them. They contain no digest; the tree finds it
  * later.
+ * @param later - Gets the rows of the tables after that of the znodes.
  */
-export function* rowsOfState(state: NewState): Generator<StateChange, void> {
-  const { root, sessions, passwordHashes, consensus, unconfirmedRoot } = state;
-  const lists = new Map<string, AclList>();
-  // Most neighbours share one list, and its text takes longer than the rest of a row.
-  let lastAcl: Uint8Array | undefined;
-  let lastText = "";
-  const textOf = (acl: Uint8Array): string => {
-    if (acl !== lastAcl) {
-      lastText = Buffer.from(acl.buffer, acl.byteOffset, acl.length).toString("latin1");
-      lastAcl = acl;
-    }
-    return lastText;
-  };
-  const listOf = (acl: Uint8Array): AclList => lists.get(textOf(acl)) ?? OPEN;
-  const uses = new Map<string, number>();
-  let nodeCount = 0;
-  let ephemeralCount = 0;
-  let dataBytes = 0;
-  for (const { path, znode } of everyZnode(root)) {
-    nodeCount++;
-    if (znode.kind === KIND.ephemeral) ephemeralCount++;
-    dataBytes += path.length + znode.dataLength;
-    const key = textOf(znode.acl);
-    if (key === OPEN_KEY) continue;
-    uses.set(key, (uses.get(key) ?? 0) + 1);
-  }
-  // The ids must not depend on the order in which the znodes were read.
-  for (const key of [...uses.keys()].sort()) {
-    const list = new AclList(lists.size + 2, Uint8Array.from(Buffer.from(key, "latin1")));
-    list.uses = uses.get(key) as number;
-    lists.set(key, list);
-  }
+export function* rowsOfState(state: NewState, later: RowSorter): Generator<StateChange, void> {
+  const { totals, sessions, passwordHashes, consensus, unconfirmedRoot } = state;
   yield { table: TABLE.meta, key: CONSENSUS_KEY, value: consensus };
-  const lastSession = newestOf(sessions.keys());
-  const counters = { nextNodeId: nodeCount + 1, nodeCount, ephemeralCount, dataBytes, lastSession };
-  yield headerRow(FORMAT_WITHOUT_MEMBERS, { counters, nextAclId: lists.size + 2, digest: undefined });
+  const counters = { ...totals, nextNodeId: totals.nodeCount + 1, lastSession: newestOf(sessions.keys()) };
+  yield headerRow(FORMAT_WITHOUT_MEMBERS, {
+    counters,
+    nextAclId: OPEN_ACL_ID + 1 + state.listCount,
+    digest: undefined,
+  });
   if (unconfirmedRoot !== undefined) yield rowOfUnconfirmedRoot(unconfirmedRoot);
-
-  const ephemerals: StateChange[] = [];
-  const due: StateChange[] = [];
-  let nextId = 1;
-  const { key: rootKey } = nodeKey(0, "");
-  let level: Numbered[] = [{ id: nextId++, path: "/", znode: root }];
-  yield record(root, rootKey, undefined, "/", "", 0, 1);
-  // The walk goes level by level. So a parent's id is below the ids of its children, and the rows come in the
-  // order of their keys, which begin with the parent's id.
-  while (level.length > 0) {
-    const next: Numbered[] = [];
-    for (const { id: parentId, path: above, znode } of level) {
-      if (znode.children === undefined) continue;
-      const children = [...znode.children].map(([name, child]) => ({ name, child, ...nodeKey(parentId, name) }));
-      children.sort((a, b) => Buffer.compare(a.key, b.key));
-      for (const { name, child, key, longName } of children) {
-        const id = nextId++;
-        const path = above === "/" ? `/${name}` : `${above}/${name}`;
-        yield record(child, key, longName, path, name, parentId, id);
-        if (child.children !== undefined) next.push({ id, path, znode: child });
-      }
-    }
-    level = next;
-  }
-  const byId = [...lists.values()];
-  for (const { id, uses, bytes } of byId) {
-    const value = Buffer.alloc(4 + bytes.length);
+  for (const znode of state.znodes()) yield rowOfZnode(znode, later);
+  for (const { id, uses, bytes } of state.lists()) {
+    const value = Buffer.allocUnsafe(4 + bytes.length);
     value.writeUInt32BE(uses, 0);
     value.set(bytes, 4);
-    yield { table: TABLE.acl, key: aclIdKey(id), value };
+    const key = aclIdKey(id);
+    yield { table: TABLE.acl, key, value };
+    later.add(TABLE.acl, aclBytesKey(bytes), key.subarray(1));
   }
-  yield* sorted(
-    byId.map(({ id, bytes }) => {
-      const value = Buffer.alloc(6);
-      value.writeUIntBE(id, 0, 6);
-      return { table: TABLE.acl, key: aclBytesKey(bytes), value };
-    }),
-  );
-  yield* sorted(
-    [...sessions].map(([id, timeoutMs]) => ({
-      table: TABLE.session,
-      key: sessionKey(id),
-      value: sessionValue(timeoutMs, passwordHashes?.get(id)),
-    })),
-  );
-  yield* sorted(ephemerals);
-  yield* sorted(due);
+  for (const [id, timeoutMs] of sessions) {
+    later.add(TABLE.session, sessionKey(id), sessionValue(timeoutMs, passwordHashes?.get(id)));
+  }
+  yield* later.sorted();
+}
 
-  function record(
-    from: NewZnode,
-    key: Buffer,
-    longName: Buffer | undefined,
-    path: string,
-    name: string,
-    parentId: number,
-    id: number,
-  ): StateChange {
-    const node = new Znode(path, name, parentId, listOf(from.acl));
-    node.id = id;
-    node.kind = from.kind;
-    node.owner = from.owner;
-    node.ttlMs = from.ttlMs;
-    node.storedCversion = from.created;
-    node.wire = from.wire();
-    node.writeChildren(from.children?.size ?? 0);
-    const dueMs = dueOf(node);
-    if (node.kind === KIND.ephemeral)
-      ephemerals.push({ table: TABLE.ephemeral, key: ephemeralKey(node.owner, id), value: Buffer.from(path) });
-    if (dueMs !== 0) due.push({ table: TABLE.due, key: dueKey(dueMs, id), value: Buffer.from(path) });
-    return { table: TABLE.node, key, value: encodeRecord(node, node.acl.id, dueMs, longName) };
-  }
+function rowOfZnode({ id, parentId, path, aclId, children, znode }: PlacedZnode, later: RowSorter): StateChange {
+  const name = path.slice(path.lastIndexOf("/") + 1);
+  const { key, longName } = nodeKey(parentId, name);
+  const node = new Znode(path, name, parentId, OPEN);
+  node.id = id;
+  node.kind = znode.kind;
+  node.owner = znode.owner;
+  node.ttlMs = znode.ttlMs;
+  node.storedCversion = znode.created;
+  node.wire = znode.wire();
+  node.writeChildren(children);
+  const dueMs = dueOf(node);
+  if (node.kind === KIND.ephemeral) later.add(TABLE.ephemeral, ephemeralKey(node.owner, id), Buffer.from(path));
+  if (dueMs !== 0) later.add(TABLE.due, dueKey(dueMs, id), Buffer.from(path));
+  return { table: TABLE.node, key, value: encodeRecord(node, aclId, dueMs, longName) };
 }
 
 /**
@@ -268,18 +226,4 @@ function newestOf(sessions: Iterable<bigint>): bigint {
   return newest;
 }
 
-function* everyZnode(root: NewZnode): Generator<{ readonly path: string; readonly znode: NewZnode }> {
-  const open = [{ path: "/", znode: root }];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    yield next;
-    const prefix = next.path === "/" ? "/" : `${next.path}/`;
-    for (const [name, znode] of next.znode.children ?? []) open.push({ path: prefix + name, znode });
-  }
-}
-
-function sorted(rows: StateChange[]): StateChange[] {
-  return rows.sort((a, b) => Buffer.compare(a.key, b.key));
-}
-
-const OPEN = new AclList(1, OPEN_ACL_BYTES);
-const OPEN_KEY = Buffer.from(OPEN_ACL_BYTES).toString("latin1");
+const OPEN = new AclList(OPEN_ACL_ID, OPEN_ACL_BYTES);
