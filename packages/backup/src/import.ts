@@ -109,7 +109,7 @@ async function install(
   steps: Steps,
 ): Promise<void> {
   const { sessions, totals, listCount } = tree;
-  const znodes = () => tree.znodes(steps, "writing");
+  const znodes = () => tree.znodes(steps);
   const state = { ...rest, sessions, totals, listCount, znodes, lists: () => tree.lists() };
   const installation = await engine.install(position);
   let writing: Promise<unknown> = Promise.resolve();

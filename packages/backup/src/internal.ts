@@ -7,6 +7,7 @@ export {
   contentsOfState,
   EPOCH_FILES,
   Journal,
+  keyOfBytes,
   loadSnapshot,
   readLog,
   Scratch,
@@ -21,6 +22,7 @@ export {
   zxidOf,
   zxidText,
 } from "@rookery/zookeeper-files/internal";
+export type { OnProgress } from "./share.ts";
 export { contentsOfBackup } from "./contents.ts";
 export { type DescribedTransaction, describeEntry, describeZnode, describeZooKeeper } from "./describe.ts";
 export { entriesOfDirectory } from "./directory/entries.ts";

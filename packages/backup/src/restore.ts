@@ -26,6 +26,7 @@ import { beginIncarnation, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./i
 import { lineageAmong } from "./lineage.ts";
 import { follows, isAfter, positionOf } from "./positions.ts";
 import { replay } from "./replay.ts";
+import { type OnProgress, Share } from "./share.ts";
 
 /**
  * The log is applied and trimmed whenever it has got so many bytes of entries. The incremental backups of a day may be
@@ -73,13 +74,14 @@ export interface Restored {
 /**
  * Restores a full backup, and then the incremental backups that follow it, in this order. The engine must never have
  * been used before. Its next epoch is above all that clients can have seen, see {@link beginIncarnation}.
+ * @param onProgress - Gets bytes that are done, and at times how much of the current part is, from 0 to 1.
  * @throws {@link BackupError}; the engine's contents are then unusable.
  */
 export async function restore(
   engine: StorageEngine,
   parts: readonly Part[],
   until: Until = {},
-  onProgress: (bytes: number) => void = () => {},
+  onProgress: (bytes: number, share?: number) => void = () => {},
   clock: Clock = SYSTEM_CLOCK,
   { isClone = false, replaces = false }: RestoreOptions = {},
 ): Promise<Restored> {
@@ -90,7 +92,7 @@ export async function restore(
   const { head, rows } = await withPartName(first, () => restoreFull(engine, first, tail, onProgress));
   for (const part of increments) {
     if (tail.isReached) break;
-    await withPartName(part, () => restoreIncrement(part, tail));
+    await withPartName(part, () => restoreIncrement(part, tail, onProgress));
   }
   if (first.hasDiscardedTail !== true) await tail.finish(first.name);
   const { last } = engine.log;
@@ -118,8 +120,11 @@ function withoutIntent(clusterId: string): BackupError {
   );
 }
 
-async function restoreIncrement({ name, open }: Part, tail: Tail): Promise<void> {
+async function restoreIncrement({ name, open }: Part, tail: Tail, onProgress: OnProgress): Promise<void> {
+  const share = new Share();
   for await (const block of readBlocks(open(), name)) {
+    onProgress(0, share.value);
+    share.take(block);
     if (block.type === "head") await tail.begin(block.head, name);
     else if (block.type === "entries") await tail.append(block.entries, name);
     if (tail.isReached) return;
@@ -263,18 +268,20 @@ async function restoreFull(
   engine: StorageEngine,
   { name, open }: Part,
   tail: Tail,
-  onProgress: (bytes: number) => void,
+  onProgress: OnProgress,
 ): Promise<{ readonly head: Head; readonly rows: number }> {
   let head: Head | undefined;
   let installation: Installation | undefined;
   let isInForce = false;
   let rows = 0;
+  const share = new Share();
   const finish = async () => {
     if (!isInForce) await installation?.finish();
     isInForce = true;
   };
   try {
     for await (const block of readBlocks(open(), name)) {
+      share.take(block);
       if (block.type === "head") {
         checkBegins(block.head, tail.until, name);
         tail.beginFull(block.head);
@@ -282,7 +289,7 @@ async function restoreFull(
         installation = await engine.install(block.head.position);
       } else if (block.type === "rows") {
         // The restored data may be for other servers, whose settings define the members.
-        onProgress(await putRows(installation as Installation, block.rows.filter(isNotMembers)));
+        onProgress(await putRows(installation as Installation, block.rows.filter(isNotMembers)), share.value);
         rows += block.rows.length;
       } else {
         await finish();
@@ -363,11 +370,11 @@ export interface Verified extends Head, Pick<End, "rows" | "entries"> {
 }
 
 /** Reads every byte and every checksum. @throws {@link BackupError} */
-export async function verify({ name, open }: Part, onProgress: (bytes: number) => void = () => {}): Promise<Verified> {
+export async function verify({ name, open }: Part, onProgress: (bytes: number, share?: number) => void = () => {}): Promise<Verified> {
   const check = new Check(name);
   for await (const block of readBlocks(open(), name)) {
-    onProgress(bytesOf(block));
     check.take(block);
+    onProgress(bytesOf(block), check.share.value);
   }
   return check.finish();
 }
@@ -395,6 +402,7 @@ export async function* checked(bytes: AsyncIterable<Uint8Array>, check: Check): 
 export class Check {
   /** The backup's name in error messages. */
   readonly name: string;
+  readonly share = new Share();
   #head: Head | undefined;
   #last: LogPosition | undefined;
   #rows = 0;
@@ -412,6 +420,7 @@ export class Check {
   }
 
   take(block: Block): void {
+    this.share.take(block);
     if (block.type === "head") {
       this.#head = block.head;
       this.#last = block.head.position;
@@ -441,7 +450,7 @@ export class Check {
   }
 }
 
-function bytesOf(block: Block): number {
+export function bytesOf(block: Block): number {
   if (block.type === "rows") {
     return block.rows.reduce((bytes, { key, value }) => bytes + key.length + (value?.length ?? 0), 0);
   }

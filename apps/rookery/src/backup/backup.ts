@@ -90,14 +90,14 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
       "--encrypt-to requires a backup directory or a bucket. For a single file: rookery backup - | age -r KEY > FILE",
     );
   }
-  if (target === "-") return toStandardOutput(request, compress, signal);
   const progress = new Progress("backing up");
+  if (target === "-") return toStandardOutput(request, compress, progress, signal);
   if (!toDirectory) {
     const path = compress && !target.endsWith(".gz") ? `${target}.gz` : target;
     return toFile(request, path, progress, { signal, onProgress });
   }
-  const add = (bytes: number) => {
-    progress.add(bytes);
+  const add = (bytes: number, share?: number) => {
+    progress.add(bytes, share);
     onProgress();
   };
   const opened: Source[] = [];
@@ -163,9 +163,9 @@ async function toFile(server: SourceServer, path: string, progress: Progress, wa
   const source = await openSource(server, undefined, signal);
   const check = new Check("The backup");
   try {
-    const bytes = checked(source.bytes, check);
+    const bytes = counted(source.bytes, check, progress, onProgress);
     // Verify the file before it is renamed into place.
-    await writeNewFile(path, counted(bytes, progress, onProgress), (draft) => verifyDraft(draft, onProgress), signal);
+    await writeNewFile(path, bytes, (draft) => verifyDraft(draft, progress, onProgress), signal);
   } finally {
     await source.close();
   }
@@ -174,12 +174,12 @@ async function toFile(server: SourceServer, path: string, progress: Progress, wa
   return { line, ...remarksOn(source, verified) };
 }
 
-async function verifyDraft(draft: string, onProgress: () => void): Promise<void> {
-  const check = new Check(draft);
-  for await (const _ of checked(partAt(draft).open(), check)) onProgress();
+async function verifyDraft(draft: string, progress: Progress, onProgress: () => void): Promise<void> {
+  progress.begin("checking");
+  for await (const _ of counted(partAt(draft).open(), new Check(draft), progress, onProgress));
 }
 
-async function toStandardOutput(server: SourceServer, compress: boolean, signal: AbortSignal): Promise<Outcome> {
+async function toStandardOutput(server: SourceServer, compress: boolean, progress: Progress, signal: AbortSignal): Promise<Outcome> {
   const { stdout } = process;
   if (stdout.isTTY) {
     throw new Refusal(
@@ -189,7 +189,7 @@ async function toStandardOutput(server: SourceServer, compress: boolean, signal:
   const source = await openSource(server, undefined, signal);
   const check = new Check("The backup");
   try {
-    const bytes = checked(source.bytes, check);
+    const bytes = counted(source.bytes, check, progress);
     // If standard output is a file, Node's stream ignores a short write, as on a disk that is filling up.
     const output =
       stdout.fd !== undefined && fstatSync(stdout.fd).isFile()
@@ -197,6 +197,7 @@ async function toStandardOutput(server: SourceServer, compress: boolean, signal:
         : stdout;
     await pipeline(compress ? compressed(bytes) : bytes, output, { signal, end: output !== stdout });
   } finally {
+    progress.end();
     await source.close();
   }
   return { line: "", ...remarksOn(source, check.finish()) };
@@ -206,13 +207,15 @@ function remarksOn({ online, note, problem }: Source, verified: Verified): Omit<
   return { problem: online && !isComplete(verified) ? unconfirmedWarning(verified) : problem, note };
 }
 
-async function* counted(
+/** Passes a backup on, and checks and counts it. */
+export async function* counted(
   bytes: AsyncIterable<Uint8Array>,
+  check: Check,
   progress: Progress,
-  onProgress: () => void,
+  onProgress: () => void = () => {},
 ): AsyncGenerator<Uint8Array> {
-  for await (const chunk of bytes) {
-    progress.add(chunk.length);
+  for await (const chunk of checked(bytes, check)) {
+    progress.add(chunk.length, check.share.value);
     onProgress();
     yield chunk;
   }

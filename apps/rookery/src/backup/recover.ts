@@ -6,13 +6,14 @@ import { createReadStream, existsSync } from "node:fs";
 import { lstat, mkdir, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type Head, type Part, restore, takeFull } from "@rookery/backup";
-import { readBlocks, zxidText } from "@rookery/backup/internal";
+import { Check, readBlocks, zxidText } from "@rookery/backup/internal";
 import { DEFAULT_ENGINE, idOf } from "@rookery/config/internal";
 import { publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { syncDirectory } from "@rookery/storage/internal";
 import { checkLogOwner } from "@rookery/storage-lmdb/internal";
 import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
+import { counted } from "./backup.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
 import { type Accepted, accept, type Loss, objectionTo } from "../stored-data/losses.ts";
@@ -82,15 +83,16 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
     const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, inspect, headOf);
     return [...describeRecovery(head, id, isClone), ...notes, "Nothing was changed."];
   }
-  if (!existsSync(path)) await withBackup(directory, inspect, (bytes) => save(bytes, directory, isClone, signal));
+  const progress = new Progress("saving the data", signal);
+  const saveAll = (bytes: AsyncIterable<Buffer>) => save(counted(bytes, new Check(path), progress), directory, isClone, signal);
+  if (!existsSync(path)) await withBackup(directory, inspect, saveAll);
   else if (isClone) await markClone(aside);
   const head = await headOf(backup.open());
   const name = `${OLD_DATA_PREFIX}${new Date(head.takenMs).toISOString().replace(/[-:]/g, "")}`;
   if (!existsSync(join(aside, MOVED))) await moveAside(directory, name);
-  const progress = new Progress("recovering", signal);
   if (!isRestored(directory)) {
     const fill: Parameters<typeof fillDirectory>[2] = (engine) =>
-      restore(engine, [backup], {}, progress.add, undefined, { isClone, replaces: !isClone });
+      restore(engine, progress.reading("recovering", [backup]), {}, progress.add, undefined, { isClone, replaces: !isClone });
     await fillDirectory(directory, undefined, fill, engineNameIn(aside), { formerSid: head.sid });
   }
   await rename(aside, join(directory, name));
@@ -161,7 +163,7 @@ async function headOf(bytes: AsyncIterable<Uint8Array>): Promise<Head> {
 }
 
 async function save(
-  bytes: AsyncIterable<Buffer>,
+  bytes: AsyncIterable<Uint8Array>,
   directory: string,
   isClone: boolean,
   signal: AbortSignal,

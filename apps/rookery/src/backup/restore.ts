@@ -13,7 +13,7 @@ import {
   type Until,
   verify as verifyPart,
 } from "@rookery/backup";
-import { Scratch, spoolZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
+import { countersIn, Scratch, spoolZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import { STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
@@ -62,7 +62,7 @@ export async function restore(request: RestoreRequest): Promise<RestoreOutcome> 
       directory,
       sid,
       async (engine) => {
-        const restored = await restoreInto(engine, parts, until, progress.add, undefined, intent);
+        const restored = await restoreInto(engine, progress.reading("restoring", parts), until, progress.add, undefined, intent);
         if (!restored.isReached) throw new Refusal(notReached(parts));
         // mutation: restore-asks-first
         if (intent.isClone !== true) notes = await askReplaced(engine, restored, request);
@@ -192,19 +192,20 @@ async function verifyData(directory: string): Promise<string> {
   const progress = new Progress("reading");
   const engine = await readStopped(directory, { mustBeIntact: true });
   try {
+    const { log, state } = engine;
+    const total = countersIn(state).nodeCount + log.last.index + 1 - log.firstIndex;
     let rows = 0;
     for (let table = 0; table < STATE_TABLES.length; table++) {
-      engine.state.scan(table, { from: Buffer.alloc(1), to: END }, (key, value) => {
+      state.scan(table, { from: Buffer.alloc(1), to: END }, (key, value) => {
         rows++;
-        progress.add(key.length + value.length);
+        progress.add(key.length + value.length, rows / total);
       });
     }
-    const { log } = engine;
     let entries = 0;
     while (log.firstIndex + entries <= log.last.index) {
       const read = await log.read(log.firstIndex + entries, { entriesMax: 4096, bytesMax: 4 << 20 });
       entries += read.length;
-      for (const { payload } of read) progress.add(payload.length);
+      for (const { payload } of read) progress.add(payload.length, (rows + entries) / total);
     }
     progress.end();
     return `${directory}: intact; ${rows} records and ${entries} log entries, up to zxid ${zxidText(log.last)}`;

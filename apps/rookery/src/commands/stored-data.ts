@@ -5,6 +5,7 @@ import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { printError, REASONS } from "../errors.ts";
 import { FAILED, INTERRUPTED, INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
+import { printLines } from "../inspect/print.ts";
 import type { Accepted } from "../stored-data/losses.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { type ServerFlags, settingsToCreate, settingsToRead } from "../stored-data/server-settings.ts";
@@ -216,7 +217,7 @@ function addInspectionCommands(program: Command, done: (code: number) => void): 
     .action(async (source: string, options: StateOptions) => {
       const { state } = await import("../inspect/state.ts");
       const { path, json = false, largest, depth, identity } = options;
-      const request = { source, path, json, largest, depth, keys: { identity }, say };
+      const request = { source, path, json, largest, depth, keys: { identity } };
       await run(done, () => state(request), "at once");
     });
   program
@@ -246,9 +247,10 @@ function addInspectionCommands(program: Command, done: (code: number) => void): 
         if (cutAfter !== undefined) return say(await cut(resolve(...sources), cutAfter));
         const filter = { path, session, fromZxid, toZxid, fromMs, toMs };
         const note = (text: string) => void process.stderr.write(`${text}\n`);
-        for (const source of sources) {
-          for await (const line of log(source, filter, json, { identity: options.identity }, note)) say(line);
+        async function* lines() {
+          for (const source of sources) yield* log(source, filter, json, { identity: options.identity }, note);
         }
+        await printLines(lines());
       });
     });
 }

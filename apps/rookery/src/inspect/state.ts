@@ -1,10 +1,14 @@
 /** `rookery state`: prints stored znodes, as lines for people or as JSON, or the subtrees with the most data. */
 
+import { fstatSync } from "node:fs";
 import type { Contents } from "@rookery/backup";
 import { describeZnode } from "@rookery/backup/internal";
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Keys } from "../backup/location.ts";
+import { Progress } from "../stored-data/progress.ts";
+import { largestIn } from "./largest.ts";
 import { isWithin } from "./log.ts";
+import { printLines } from "./print.ts";
 import { withContents } from "./stored.ts";
 
 export interface StateRequest {
@@ -17,19 +21,21 @@ export interface StateRequest {
   /** How many levels below `path` are distinguished by {@link largest}. */
   readonly depth: number;
   readonly keys?: Keys;
-  say(line: string): void;
 }
 
 export async function state(request: StateRequest): Promise<void> {
-  await withContents(
-    request.source,
-    (contents) =>
-      request.largest === undefined ? print(contents, request) : printLargest(contents, request, request.largest),
-    request.keys,
-  );
+  const { source, largest, keys } = request;
+  const progress = new Progress("reading");
+  // The progress must not get between lines that a terminal shows, also through a pipe.
+  const isShown = largest !== undefined || fstatSync(process.stdout.fd).isFile();
+  const use = (contents: Contents) => {
+    progress.end();
+    return printLines(largest === undefined ? linesOf(contents, request) : largestOf(contents, request, progress));
+  };
+  await withContents(source, use, { keys, begin: progress.begin, showsZnodes: isShown }).finally(() => progress.end());
 }
 
-async function print({ sessions, znodes }: Contents, { path, json, say }: StateRequest): Promise<void> {
+async function* linesOf({ sessions, znodes }: Contents, { path, json }: StateRequest): AsyncGenerator<string, void> {
   let count = 0;
   let bytes = 0;
   for await (const stored of znodes()) {
@@ -37,53 +43,33 @@ async function print({ sessions, znodes }: Contents, { path, json, say }: StateR
     count++;
     bytes += stored.data?.length ?? 0;
     const znode = describeZnode(stored);
-    if (json) say(JSON.stringify(znode));
+    if (json) yield JSON.stringify(znode);
     else {
       const { version, mzxid, numChildren, ephemeralOwner } = znode.stat;
       const type = znode.type === "persistent" ? "" : ` ${znode.type}`;
       const owner = ephemeralOwner === "0x0" ? "" : ` of session ${ephemeralOwner}`;
-      say(
-        `${stored.path}  ${stored.data?.length ?? 0} bytes, version ${version}, mzxid ${mzxid}, ${numChildren} children${type}${owner}`,
+      yield (
+        `${stored.path}  ${stored.data?.length ?? 0} bytes, version ${version}, mzxid ${mzxid}, ${numChildren} children${type}${owner}`
       );
     }
   }
   for (const [id, timeoutMs] of path === "/" ? sessions : []) {
     const session = `0x${BigInt.asUintN(64, id).toString(16)}`;
-    say(json ? JSON.stringify({ session, timeoutMs }) : `session ${session}  timeout ${timeoutMs} ms`);
+    yield (json ? JSON.stringify({ session, timeoutMs }) : `session ${session}  timeout ${timeoutMs} ms`);
   }
-  if (!json) say(`${count} znodes with ${sizeText(bytes)} of data, ${sessions.size} sessions`);
+  if (!json) yield (`${count} znodes with ${sizeText(bytes)} of data, ${sessions.size} sessions`);
 }
 
-async function printLargest(
-  { znodes }: Contents,
-  { path, json, depth, say }: StateRequest,
-  largest: number,
-): Promise<void> {
-  const weights = new Map<string, { znodes: number; bytes: number }>();
-  const top = path === "/" ? "" : path;
-  for await (const { path: at, data } of znodes()) {
-    if (!isWithin(at, path)) continue;
-    const names = at
-      .slice(top.length)
-      .split("/")
-      .slice(1, depth + 1);
-    let above = top;
-    for (const [level, name] of ["", ...names].entries()) {
-      if (level > 0) above += `/${name}`;
-      if (at === "/" && level > 0) break;
-      const weight = weights.get(above) ?? { znodes: 0, bytes: 0 };
-      weight.znodes++;
-      weight.bytes += data?.length ?? 0;
-      weights.set(above, weight);
-    }
-  }
-  const heaviest = [...weights].sort(([, a], [, b]) => b.bytes - a.bytes || b.znodes - a.znodes).slice(0, largest);
-  for (const [at, { znodes, bytes }] of heaviest) {
-    const name = at === "" ? "/" : at;
-    say(
-      json
-        ? JSON.stringify({ path: name, znodes, bytes })
-        : `${sizeText(bytes).padStart(12)}  ${`${znodes}`.padStart(9)} znodes  ${name}`,
-    );
+async function* largestOf(
+  contents: Contents,
+  { path: top, json, depth, largest = 0 }: StateRequest,
+  progress: Progress,
+): AsyncGenerator<string, void> {
+  const weights = await largestIn(contents, top, depth, largest);
+  progress.end();
+  for (const { path, znodes, bytes } of weights) {
+    yield json
+      ? JSON.stringify({ path, znodes, bytes })
+      : `${sizeText(bytes).padStart(12)}  ${`${znodes}`.padStart(9)} znodes  ${path}`;
   }
 }

@@ -12,6 +12,8 @@ import {
   readBlocks,
   readLog,
   Scratch,
+  countersIn,
+  type SpooledTree,
   spoolSnapshot,
   spoolZooKeeper,
 } from "@rookery/backup/internal";
@@ -20,7 +22,7 @@ import type { LogEntry } from "@rookery/storage";
 import { readStoredLog } from "@rookery/storage-lmdb/internal";
 import { IS_BACKUP, isBucket, isDirectoryName, type Keys, partAt, storeAt } from "../backup/location.ts";
 import { engineNameIn } from "../engine.ts";
-import { Progress } from "../stored-data/progress.ts";
+import type { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { readStopped } from "../stored-data/source.ts";
 
@@ -53,33 +55,55 @@ function magicOf(path: string): string {
   }
 }
 
+export interface Reading {
+  readonly keys: Keys | undefined;
+  readonly begin: Progress["begin"];
+  /** Whether the progress goes on while the znodes are yielded. */
+  readonly showsZnodes: boolean;
+}
+
 /** Gives the state at `path` to `use`, and closes it. */
 export async function withContents<T>(
   path: string,
   use: (contents: Contents) => Promise<T>,
-  keys: Keys = {},
+  { keys, begin, showsZnodes }: Reading,
 ): Promise<T> {
   using scratch = new Scratch();
-  const progress = new Progress("reading");
+  const shown = ({ sessions, znodes }: Contents, total: number): Contents => ({
+    sessions,
+    async *znodes() {
+      const add = begin("reading the znodes");
+      let done = 0;
+      for await (const znode of znodes()) {
+        add(znode.path.length + (znode.data?.length ?? 0), ++done / total);
+        yield znode;
+      }
+    },
+  });
+  const useAll = (contents: Contents, { nodeCount }: { readonly nodeCount: number }) =>
+    use(showsZnodes ? shown(contents, nodeCount) : contents);
+  const useTree = (tree: SpooledTree) => useAll(tree.contents(), tree.totals);
   switch (await kindOf(path)) {
     case "data": {
       const engine = await readStopped(path);
       const snapshot = engine.state.snapshot();
       try {
-        return await use(contentsOfState(snapshot));
+        return await useAll(contentsOfState(snapshot), countersIn(snapshot));
       } finally {
         snapshot.close();
         await engine.close();
       }
     }
-    case "backup":
-      return await use(await contentsOfBackup(scratch, partAt(path, keys)));
+    case "backup": {
+      const contents = await contentsOfBackup(scratch, partAt(path, keys), begin("reading the sessions and ACLs"));
+      return await useAll(contents, contents.totals);
+    }
     case "backups":
       throw new Refusal(`${path} is a backup directory: name one of its full backups.`);
     case "zookeeper":
-      return await use((await spoolZooKeeper(scratch, { dataDir: path }, { steps: progress.begin })).tree.contents());
+      return await useTree((await spoolZooKeeper(scratch, { dataDir: path }, { steps: begin })).tree);
     case "zookeeper snapshot":
-      return await use((await spoolSnapshot(scratch, path, progress.begin)).contents());
+      return await useTree(await spoolSnapshot(scratch, path, begin));
     case "zookeeper log":
       throw new Refusal(`${path} is a log: rookery log ${path}`);
   }

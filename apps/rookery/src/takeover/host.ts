@@ -29,6 +29,7 @@ import { configurationOf, type ReadSettings, type SettingsRequest } from "../rea
 import type { OperatorPorts } from "../serve/admin.ts";
 import { serveMember } from "../serve/member.ts";
 import type { Signal } from "../serve/signals.ts";
+import { Progress } from "../stored-data/progress.ts";
 import { importElsewhere } from "./importer.ts";
 import { showProgress } from "./ports.ts";
 import { connectionFactsOf, memberLimitsOf, tryStart } from "./readiness.ts";
@@ -65,6 +66,7 @@ export async function hostOf(
       "ZooKeeper accepts only TLS clients, and Rookery must connect as one. Set takeover.clientConfig to a client configuration file.",
     );
   }
+  const progress = new Progress("reading");
   const engineOptions = () => ({
     ...toOptions(configuration.values).engine,
     folder: settings.dataDir,
@@ -78,7 +80,11 @@ export async function hostOf(
     files: REAL_FILES,
     old: oldServer(() => settings, isSecret),
     logger,
-    say: (line) => void process.stdout.write(`${line}\n`),
+    steps: progress.begin,
+    say(line) {
+      progress.end();
+      process.stdout.write(`${line}\n`);
+    },
     async reread() {
       const read = await configurationOf(request);
       const next = read && settingsOf(read, security);
@@ -92,7 +98,7 @@ export async function hostOf(
     openEngine: () => openEngine(undefined, { ...engineOptions(), stateElsewhere: false, logger }),
     hasData: () => engineNameIn(settings.dataDir) !== undefined,
     removeData: () => removeLmdbData(settings.dataDir),
-    importBase: (cutover, signal) => importElsewhere({ settings, cutover, engine: engineOptions() }, signal),
+    importBase: (cutover, signal) => importElsewhere({ settings, cutover, engine: engineOptions() }, logger, signal),
     connect(addresses, signal, connectTimeoutMs) {
       const auth = settings.login === undefined ? [] : [{ scheme: "digest", credentials: settings.login }];
       return connect([...addresses], { ...client, auth, sessionTimeoutMs: SESSION_MS, connectTimeoutMs, signal });

@@ -1,6 +1,7 @@
 /** Reads ZooKeeper's data in a process of its own, so that the agent keeps answering, and can end the work at once. */
 
 import { once } from "node:events";
+import type { Logger } from "@rookery/server";
 import { startProgram } from "@rookery/server/internal";
 import type { EngineOptions } from "@rookery/storage";
 import type { Base, Cutover, Settings } from "@rookery/takeover";
@@ -21,15 +22,16 @@ interface Request {
 
 type Reply = { readonly base: Base } | { readonly code: string | undefined; readonly message: string };
 
-export async function importElsewhere(request: Request, signal: AbortSignal): Promise<Base> {
+export async function importElsewhere(request: Request, logger: Logger, signal: AbortSignal): Promise<Base> {
   const child = startProgram(process.execPath, [process.argv[1] as string, "takeover", IMPORTER], {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
     signal,
     killSignal: "SIGKILL",
   });
   let reply: Reply | undefined;
-  child.once("message", (message) => {
-    reply = message as Reply;
+  child.on("message", (message: Reply | string) => {
+    if (typeof message !== "string") reply = message;
+    else logger.info({ code: "TAKEOVER_IMPORT_PROGRESS", progress: message }, "the import of ZooKeeper's data goes on");
   });
   child.send(request);
   const [code, killedBy] = await once(child, "close");
@@ -46,11 +48,12 @@ export async function importForParent(): Promise<void> {
   if (process.send === undefined) throw new TakeoverError("REFUSED", "Only `rookery serve` starts this command.");
   process.once("disconnect", () => process.exit(1));
   const [{ settings, cutover, engine: options }] = (await once(process, "message")) as [Request];
+  const progress = new Progress("importing", undefined, (line) => process.send?.(line));
   const read = async (): Promise<Reply> => {
     // Writes may be paused meanwhile, so use small segments. With the usual size, 200 MB of zeros would be written
     // first.
     await using engine = await openEngine(undefined, { ...options, segmentBytes: SEGMENT_BYTES });
-    return { base: await importBase(engine, settings, cutover, new Progress("importing").begin) };
+    return { base: await importBase(engine, settings, cutover, progress.begin) };
   };
   const reply = await read().catch(({ code, message }: NodeJS.ErrnoException) => ({ code, message }));
   await new Promise((resolve) => process.send?.(reply, resolve));

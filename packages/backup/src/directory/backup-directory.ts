@@ -38,7 +38,7 @@ export interface AddOptions {
   readonly onHead?: ((head: Head) => void) | undefined;
   /** Whether a full backup of this ensemble is a forced one. See {@link Backup.isForced}. */
   readonly isForced?: ((clusterId: string) => boolean) | undefined;
-  readonly onProgress?: (bytes: number) => void;
+  readonly onProgress?: (bytes: number, share?: number) => void;
 }
 
 export interface Added {
@@ -183,7 +183,7 @@ export class BackupDirectory {
       const name = `${facts === undefined ? plainName(head) : nameOf(facts)}${compress ? ".gz" : ""}`;
       const plain = (async function* () {
         for (let next = first; next.done !== true; next = await chunks.next()) {
-          onProgress(next.value.length);
+          onProgress(next.value.length, check.share.value);
           yield next.value;
         }
       })();

@@ -3,7 +3,7 @@
  * limits.
  */
 import { WatchManager } from "@rookery/tree";
-import { Scratch, spoolZooKeeper } from "@rookery/zookeeper-files/internal";
+import { Scratch, spoolZooKeeper, type ZkNode } from "@rookery/zookeeper-files/internal";
 import type { Finding } from "../control-messages.ts";
 import { compareLoad, type Largest, type LiveLoad } from "../core/capacity.ts";
 import type { Host } from "../host.ts";
@@ -49,22 +49,20 @@ async function loadOf(host: Host, own: Srvr): Promise<LiveLoad> {
 
 async function readLargest({ settings: { dataDir, dataLogDir }, steps }: Host): Promise<Largest> {
   using scratch = new Scratch(dataDir);
-  const { tree } = await spoolZooKeeper(scratch, { dataDir, dataLogDir }, { steps });
   let data = { path: "/", bytes: 0 };
   let list = { path: "/", bytes: 0 };
-  let siblings = { path: "", bytes: 0 };
-  // The children of one parent are adjacent.
-  for await (const znode of tree.contents(steps, "measuring").znodes()) {
-    const { path } = znode;
-    const bytes = znode.data?.length ?? 0;
-    if (bytes > data.bytes) data = { path, bytes };
-    if (path === "/") continue;
+  // A znode comes after its descendants, so this has only the ancestors of the current one.
+  const lists = new Map<string, number>();
+  const visit = (path: string, { dataLength }: ZkNode) => {
+    if (dataLength > data.bytes) data = { path: path || "/", bytes: dataLength };
+    const bytes = lists.get(path) ?? 0;
+    if (bytes > list.bytes) list = { path: path || "/", bytes };
+    lists.delete(path);
     const slash = path.lastIndexOf("/");
-    const parent = path.slice(0, slash) || "/";
-    if (parent !== siblings.path) siblings = { path: parent, bytes: 0 };
-    siblings.bytes += 4 + Buffer.byteLength(path.slice(slash + 1));
-    if (siblings.bytes > list.bytes) list = siblings;
-  }
+    const parent = path.slice(0, slash);
+    lists.set(parent, (lists.get(parent) ?? 0) + 4 + Buffer.byteLength(path.slice(slash + 1)));
+  };
+  await spoolZooKeeper(scratch, { dataDir, dataLogDir }, { steps, visit });
   return { data, list };
 }
 

@@ -65,7 +65,7 @@ export function aclBytesIn(state: StateReader, id: number): Uint8Array | undefin
 }
 
 /** How much a state holds. `dataBytes` counts paths and data. */
-export function countersIn(state: StateReader): NewState["totals"] {
+export function countersIn(state: Pick<StateReader, "get">): NewState["totals"] {
   return headerIn(state)?.counters ?? { nodeCount: 0, ephemeralCount: 0, dataBytes: 0 };
 }
 

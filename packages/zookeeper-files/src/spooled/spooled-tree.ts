@@ -98,10 +98,10 @@ export class SpooledTree implements Pick<NewState, "sessions" | "totals" | "list
     return this.#lists.all();
   }
 
-  /** Yields the znodes by id. @param what - The name of the step. */
-  *znodes(steps: Steps = NO_STEPS, what = ""): Generator<PlacedZnode & { readonly znode: ZkNode }, void> {
+  /** Yields the znodes by id. */
+  *znodes(steps: Steps = NO_STEPS): Generator<PlacedZnode & { readonly znode: ZkNode }, void> {
     const records = this.#records.sorted();
-    const onProgress = steps(what, this.#records.bytes);
+    const onProgress = steps("writing", this.#records.bytes);
     let level = { key: "", firstId: 0 };
     let firstParentId = 0;
     let bytes = 0;
@@ -119,8 +119,8 @@ export class SpooledTree implements Pick<NewState, "sessions" | "totals" | "list
     }
   }
 
-  contents(steps?: Steps, what?: string): NumberedContents {
-    const znodes = () => this.znodes(steps, what);
+  contents(): NumberedContents {
+    const znodes = () => this.znodes();
     return {
       sessions: this.sessions,
       async *znodes() {

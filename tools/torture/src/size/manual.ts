@@ -11,12 +11,12 @@ export const BACKUP_INTERVAL_SECONDS = 600;
 const NAME_BYTES = 10;
 
 /** The memory of a command, from the row of capacity.md that has these words. */
-export function commandMib(words: string, znodes: number): number {
+export function commandMib(words: string): number {
   const page = readFileSync(CAPACITY, "utf8");
   const section = page.split("### Memory for commands")[1]?.split("\n#")[0] ?? "";
-  const row = [...section.matchAll(/^\| (.+) \| (\d+) \| (\d+) \|$/gm)].find(([, name]) => name?.includes(words));
+  const row = [...section.matchAll(/^\| (.+) \| (\d+) \|$/gm)].find(([, name]) => name?.includes(words));
   if (row === undefined) throw new Error(`capacity.md names no memory for ${words}`);
-  return Number(row[2]) + Math.ceil((Number(row[3]) * (znodes + WIDE_CHILDREN)) / 1e6);
+  return Number(row[2]);
 }
 
 /** The volume that capacity.md recommends: 2 × state + log + reserve. */

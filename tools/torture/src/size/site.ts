@@ -86,7 +86,7 @@ export class Site {
    * @param row - The words by which the manual's table names the command.
    */
   async command(args: readonly string[], row = `\`${args[0]}\``, code = 0): Promise<Ended> {
-    const limitMib = commandMib(row, this.#znodes);
+    const limitMib = commandMib(row);
     const cgroup = this.cgroup(limitMib);
     const beganMs = performance.now();
     const command = inCgroup(cgroup, rookeryCommand(args));

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { createCgroup, inCgroup } from "@rookery/testkit/cgroups";
 import { type Process, run, start, until } from "@rookery/testkit/process";
-import { planEnsemble, rookeryCommand, type Server } from "@rookery/testkit/server";
+import { planEnsemble, rookeryCommand, type Server, type Settings } from "@rookery/testkit/server";
 import { zookeeper } from "@rookery/testkit/zookeeper";
 import { Load } from "./load.ts";
 import type { SizeOptions } from "./operation.ts";
@@ -13,17 +13,22 @@ import { compareTree, createTree, WIDE, WIDE_CHILDREN, withClient } from "./tree
 const ENV = { ROOKERY_TAKEOVER_CREDENTIALS: "rookery:a-password-of-the-test" };
 /** The rollback may pause writes for so many times as long as it has announced. */
 const PAUSE_FACTOR_MAX = 1.5;
-const HEAP_MIB_PER_MILLION = 2000;
+/** Three ZooKeepers with ten million znodes must fit on one machine, so the heaps are nearly full. */
+const HEAP_MIB = { base: 1000, perMillion: 430 };
+/** Without these, the collector would mark such a heap without a pause. */
+const FULL_HEAP_FLAGS = ["-XX:-G1UseAdaptiveIHOP", "-XX:InitiatingHeapOccupancyPercent=88", "-XX:G1ReservePercent=5"];
+/** What the creation of a znode takes in ZooKeeper's log. */
+const LOGGED_BYTES = 170;
 
 export async function runTakeover({ directory, znodes }: SizeOptions): Promise<void> {
-  const heapMib = Math.ceil((HEAP_MIB_PER_MILLION * (znodes + WIDE_CHILDREN)) / 1e6);
+  const heapMib = HEAP_MIB.base + Math.ceil((HEAP_MIB.perMillion * (znodes + WIDE_CHILDREN)) / 1e6);
   // Two ZooKeepers and Rookery for each host. The cgroup also ends the ZooKeepers that Rookery starts.
   const cgroup = createCgroup(`rookery-size-${process.pid}`, 3 * 3 * heapMib);
-  const program = await zookeeper({ flags: [`-Xmx${heapMib}m`] });
+  const program = await zookeeper({ flags: [`-Xmx${heapMib}m`, ...FULL_HEAP_FLAGS] });
   const hosts = await planEnsemble(3, {
     directory,
     program: (config) => inCgroup(cgroup, program(config)),
-    settings: { initLimit: 10, syncLimit: 5 },
+    settings: { initLimit: 10, syncLimit: 5, ...snapshotSettings(znodes) },
   });
   await Promise.all(hosts.map((host) => host.start().serving()));
   const addresses = hosts.map(({ address }) => address).join();
@@ -36,8 +41,8 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
   const first = hosts[0] as Server;
   const agents: Process[] = [];
   await steps.run("Rookery copies the data", async () => {
+    await Promise.all(hosts.map((host) => takeover(host, "check")));
     for (const host of hosts) {
-      await takeover(host, "check");
       const command = inCgroup(cgroup, rookeryCommand(["serve", "--config", host.config]));
       agents.push(start(command, { env: ENV, logFile: join(host.directory, "rookery.log") }));
     }
@@ -62,6 +67,14 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
     });
   }
   cgroup.remove();
+}
+
+/**
+ * By default ZooKeeper would write a snapshot of a larger tree all the time, and fill the disk with them. With these
+ * settings it writes one while the second half of the tree is created, and few after that.
+ */
+function snapshotSettings(znodes: number): Settings {
+  return znodes <= 1e6 ? {} : { snapCount: znodes / 4, snapSizeLimitInKb: Math.ceil((znodes * LOGGED_BYTES) / 1024) };
 }
 
 function takeoverCommand({ config }: Server, name: string) {
