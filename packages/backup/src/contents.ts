@@ -7,7 +7,11 @@ import { bytesOf, type Part } from "./restore.ts";
 import { type OnProgress, Share } from "./share.ts";
 
 /** Reads a full backup in two passes, because znodes refer to ACLs that are stored after them. */
-export async function contentsOfBackup(scratch: Scratch, { name, open }: Part, onProgress: OnProgress): Promise<Contents & { readonly totals: { readonly nodeCount: number } }> {
+export async function contentsOfBackup(
+  scratch: Scratch,
+  { name, open }: Part,
+  onProgress: OnProgress,
+): Promise<Contents & { readonly totals: { readonly nodeCount: number } }> {
   const share = new Share();
   const totals = { nodeCount: 0 };
   const sessions = new Map<bigint, number>();

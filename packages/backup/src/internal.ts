@@ -22,7 +22,6 @@ export {
   zxidOf,
   zxidText,
 } from "@rookery/zookeeper-files/internal";
-export type { OnProgress } from "./share.ts";
 export { contentsOfBackup } from "./contents.ts";
 export { type DescribedTransaction, describeEntry, describeZnode, describeZooKeeper } from "./describe.ts";
 export { entriesOfDirectory } from "./directory/entries.ts";
@@ -34,5 +33,6 @@ export { firstEpoch } from "./incarnation.ts";
 export { isSuccessor } from "./lineage.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked } from "./restore.ts";
+export type { OnProgress } from "./share.ts";
 export { memoryStore } from "./store/memory-store.ts";
 export { subtreeOf } from "./subtree.ts";

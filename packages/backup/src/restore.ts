@@ -370,7 +370,10 @@ export interface Verified extends Head, Pick<End, "rows" | "entries"> {
 }
 
 /** Reads every byte and every checksum. @throws {@link BackupError} */
-export async function verify({ name, open }: Part, onProgress: (bytes: number, share?: number) => void = () => {}): Promise<Verified> {
+export async function verify(
+  { name, open }: Part,
+  onProgress: (bytes: number, share?: number) => void = () => {},
+): Promise<Verified> {
   const check = new Check(name);
   for await (const block of readBlocks(open(), name)) {
     check.take(block);

@@ -179,7 +179,12 @@ async function verifyDraft(draft: string, progress: Progress, onProgress: () => 
   for await (const _ of counted(partAt(draft).open(), new Check(draft), progress, onProgress));
 }
 
-async function toStandardOutput(server: SourceServer, compress: boolean, progress: Progress, signal: AbortSignal): Promise<Outcome> {
+async function toStandardOutput(
+  server: SourceServer,
+  compress: boolean,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<Outcome> {
   const { stdout } = process;
   if (stdout.isTTY) {
     throw new Refusal(

@@ -47,7 +47,14 @@ async function restoreParts(parts: readonly Part[], { until, signal }: PastState
   };
   try {
     engine = await openEngine(undefined, { folder, tables: STATE_TABLES, sid: 1, segmentBytes: SEGMENT_BYTES });
-    const { position, isReached } = await restore(engine, progress.reading("reading", parts), until, progress.add, undefined, { isClone: true });
+    const { position, isReached } = await restore(
+      engine,
+      progress.reading("reading", parts),
+      until,
+      progress.add,
+      undefined,
+      { isClone: true },
+    );
     if (!isReached)
       throw new Refusal(
         `${parts.at(-1)?.name} ends before the requested point in time. Also specify the later incremental backups, or their directory.`,

@@ -13,7 +13,6 @@ import type { StorageEngine } from "@rookery/storage";
 import { syncDirectory } from "@rookery/storage/internal";
 import { checkLogOwner } from "@rookery/storage-lmdb/internal";
 import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
-import { counted } from "./backup.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
 import { type Accepted, accept, type Loss, objectionTo } from "../stored-data/losses.ts";
@@ -24,6 +23,7 @@ import { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { readStopped } from "../stored-data/source.ts";
 import { writesOfZooKeeper } from "../stored-data/takeover-sides.ts";
+import { counted } from "./backup.ts";
 
 export interface RecoverRequest {
   readonly directory: string;
@@ -84,7 +84,8 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
     return [...describeRecovery(head, id, isClone), ...notes, "Nothing was changed."];
   }
   const progress = new Progress("saving the data", signal);
-  const saveAll = (bytes: AsyncIterable<Buffer>) => save(counted(bytes, new Check(path), progress), directory, isClone, signal);
+  const saveAll = (bytes: AsyncIterable<Buffer>) =>
+    save(counted(bytes, new Check(path), progress), directory, isClone, signal);
   if (!existsSync(path)) await withBackup(directory, inspect, saveAll);
   else if (isClone) await markClone(aside);
   const head = await headOf(backup.open());
@@ -92,7 +93,10 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   if (!existsSync(join(aside, MOVED))) await moveAside(directory, name);
   if (!isRestored(directory)) {
     const fill: Parameters<typeof fillDirectory>[2] = (engine) =>
-      restore(engine, progress.reading("recovering", [backup]), {}, progress.add, undefined, { isClone, replaces: !isClone });
+      restore(engine, progress.reading("recovering", [backup]), {}, progress.add, undefined, {
+        isClone,
+        replaces: !isClone,
+      });
     await fillDirectory(directory, undefined, fill, engineNameIn(aside), { formerSid: head.sid });
   }
   await rename(aside, join(directory, name));

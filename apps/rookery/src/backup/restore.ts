@@ -62,7 +62,14 @@ export async function restore(request: RestoreRequest): Promise<RestoreOutcome> 
       directory,
       sid,
       async (engine) => {
-        const restored = await restoreInto(engine, progress.reading("restoring", parts), until, progress.add, undefined, intent);
+        const restored = await restoreInto(
+          engine,
+          progress.reading("restoring", parts),
+          until,
+          progress.add,
+          undefined,
+          intent,
+        );
         if (!restored.isReached) throw new Refusal(notReached(parts));
         // mutation: restore-asks-first
         if (intent.isClone !== true) notes = await askReplaced(engine, restored, request);

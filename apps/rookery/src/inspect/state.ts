@@ -1,6 +1,7 @@
 /** `rookery state`: prints stored znodes, as lines for people or as JSON, or the subtrees with the most data. */
 
 import { fstatSync } from "node:fs";
+import type { Writable } from "node:stream";
 import type { Contents } from "@rookery/backup";
 import { describeZnode } from "@rookery/backup/internal";
 import { sizeText } from "@rookery/protocol/internal/size-text";
@@ -23,14 +24,14 @@ export interface StateRequest {
   readonly keys?: Keys;
 }
 
-export async function state(request: StateRequest): Promise<void> {
+export async function state(request: StateRequest, output: Writable = process.stdout): Promise<void> {
   const { source, largest, keys } = request;
   const progress = new Progress("reading");
   // The progress must not get between lines that a terminal shows, also through a pipe.
   const isShown = largest !== undefined || fstatSync(process.stdout.fd).isFile();
   const use = (contents: Contents) => {
     progress.end();
-    return printLines(largest === undefined ? linesOf(contents, request) : largestOf(contents, request, progress));
+    return printLines(largest === undefined ? linesOf(contents, request) : largestOf(contents, request, progress), output);
   };
   await withContents(source, use, { keys, begin: progress.begin, showsZnodes: isShown }).finally(() => progress.end());
 }
@@ -48,16 +49,14 @@ async function* linesOf({ sessions, znodes }: Contents, { path, json }: StateReq
       const { version, mzxid, numChildren, ephemeralOwner } = znode.stat;
       const type = znode.type === "persistent" ? "" : ` ${znode.type}`;
       const owner = ephemeralOwner === "0x0" ? "" : ` of session ${ephemeralOwner}`;
-      yield (
-        `${stored.path}  ${stored.data?.length ?? 0} bytes, version ${version}, mzxid ${mzxid}, ${numChildren} children${type}${owner}`
-      );
+      yield `${stored.path}  ${stored.data?.length ?? 0} bytes, version ${version}, mzxid ${mzxid}, ${numChildren} children${type}${owner}`;
     }
   }
   for (const [id, timeoutMs] of path === "/" ? sessions : []) {
     const session = `0x${BigInt.asUintN(64, id).toString(16)}`;
-    yield (json ? JSON.stringify({ session, timeoutMs }) : `session ${session}  timeout ${timeoutMs} ms`);
+    yield json ? JSON.stringify({ session, timeoutMs }) : `session ${session}  timeout ${timeoutMs} ms`;
   }
-  if (!json) yield (`${count} znodes with ${sizeText(bytes)} of data, ${sessions.size} sessions`);
+  if (!json) yield `${count} znodes with ${sizeText(bytes)} of data, ${sessions.size} sessions`;
 }
 
 async function* largestOf(

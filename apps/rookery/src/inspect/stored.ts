@@ -5,6 +5,7 @@ import { BackupDirectory, type Contents } from "@rookery/backup";
 import {
   contentsOfBackup,
   contentsOfState,
+  countersIn,
   type DescribedTransaction,
   describeEntry,
   describeZooKeeper,
@@ -12,7 +13,6 @@ import {
   readBlocks,
   readLog,
   Scratch,
-  countersIn,
   type SpooledTree,
   spoolSnapshot,
   spoolZooKeeper,
@@ -66,7 +66,7 @@ export interface Reading {
 export async function withContents<T>(
   path: string,
   use: (contents: Contents) => Promise<T>,
-  { keys, begin, showsZnodes }: Reading,
+  { keys, begin, showsZnodes }: Reading = { keys: {}, begin: () => () => {}, showsZnodes: false },
 ): Promise<T> {
   using scratch = new Scratch();
   const shown = ({ sessions, znodes }: Contents, total: number): Contents => ({

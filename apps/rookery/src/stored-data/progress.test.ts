@@ -7,7 +7,11 @@ it("a step shows the time left, from its size or from its share", ({ skip }) => 
   using _clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   using written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   const progress = new Progress("importing");
-  for (const [totalMib, share] of [[40, undefined], [0, 0.1], [5, undefined]] as const) {
+  for (const [totalMib, share] of [
+    [40, undefined],
+    [0, 0.1],
+    [5, undefined],
+  ] as const) {
     const add = progress.begin("writing", totalMib << 20);
     nowMs += 30_000;
     add(10 << 20, share);

@@ -5,6 +5,7 @@
 
 import { cp, lstat, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { Writable } from "node:stream";
 import { connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
@@ -45,10 +46,16 @@ async function consume(lines: AsyncIterable<unknown>): Promise<void> {
 }
 
 const said: string[] = [];
+const output = new Writable({
+  write(lines, _encoding, done) {
+    said.push(...`${lines}`.trimEnd().split("\n"));
+    done();
+  },
+});
 
 const COMMANDS: { readonly [name: string]: (directory: string) => Promise<unknown> } = {
   state: (source) =>
-    state({ source, path: "/", json: false, largest: undefined, depth: 1, say: (line) => said.push(line) }),
+    state({ source, path: "/", json: false, largest: undefined, depth: 1 }, output),
   log: (directory) =>
     consume(
       log(

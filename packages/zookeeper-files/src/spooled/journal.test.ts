@@ -65,7 +65,9 @@ class Server {
   }
 
   #write(): Part | undefined {
-    const names = Array.from({ length: 1 + this.chance.below(3) }, () => this.#pick(NAMES.slice(0, 2 + 4 * this.chance.below(2))));
+    const names = Array.from({ length: 1 + this.chance.below(3) }, () =>
+      this.#pick(NAMES.slice(0, 2 + 4 * this.chance.below(2))),
+    );
     const path = `/${names.join("/")}`;
     const node = this.tree.find(path);
     const parent = this.tree.find(parentOf(path));
@@ -74,9 +76,17 @@ class Server {
     const version = (field: number) => node.stored.readInt32BE(field) + 1;
     switch (this.chance.below(4)) {
       case 0:
-        return part(OpCode.setData, (out) => [out.string(path), out.buffer(this.#data()), out.int(version(STORED.version))]);
+        return part(OpCode.setData, (out) => [
+          out.string(path),
+          out.buffer(this.#data()),
+          out.int(version(STORED.version)),
+        ]);
       case 1:
-        return part(OpCode.setACL, (out) => [out.string(path), out.raw(this.#acl()), out.int(version(STORED.aversion))]);
+        return part(OpCode.setACL, (out) => [
+          out.string(path),
+          out.raw(this.#acl()),
+          out.int(version(STORED.aversion)),
+        ]);
       default:
         return this.#isReckless || !node.children?.size ? part(OpCode.delete, (out) => out.string(path)) : undefined;
     }
@@ -135,7 +145,9 @@ function part(type: number, write: (out: JuteWriter) => unknown): Part {
 async function linesOf({ sessions, znodes }: Contents): Promise<string[]> {
   const lines = [...sessions.keys()].map(String);
   for await (const { path, data, acl, stat, created } of znodes()) {
-    lines.push([path, data?.toString("hex") ?? "null", Buffer.from(acl).toString("hex"), stat.toString("hex"), created].join());
+    lines.push(
+      [path, data?.toString("hex") ?? "null", Buffer.from(acl).toString("hex"), stat.toString("hex"), created].join(),
+    );
   }
   return lines.sort();
 }
