@@ -54,10 +54,6 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
   const { pauseMs } = await steps.run("the rollback", async () => {
     announcedMs = 1000 * Number(/writes will pause for about (\d+) s/.exec(await takeover(first, "return"))?.[1]);
   });
-  demand(
-    pauseMs <= PAUSE_FACTOR_MAX * announcedMs,
-    `the rollback announced a pause of ${secondsText(announcedMs)}, and paused for ${secondsText(pauseMs)}`,
-  );
   await steps.finish();
   console.log("  every ZooKeeper has the same tree");
   for (const host of hosts) {
@@ -67,6 +63,10 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
     });
   }
   cgroup.remove();
+  demand(
+    pauseMs <= PAUSE_FACTOR_MAX * announcedMs,
+    `the rollback announced a pause of ${secondsText(announcedMs)}, and paused for ${secondsText(pauseMs)}`,
+  );
 }
 
 /**
