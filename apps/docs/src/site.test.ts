@@ -16,7 +16,8 @@ function sourcesOf(files: Readonly<Record<string, string>>): Sources {
 }
 
 describe("the site", () => {
-  const site = readSite(sourcesIn(fileURLToPath(new URL("../../../", import.meta.url))));
+  const repository = sourcesIn(fileURLToPath(new URL("../../../", import.meta.url)));
+  const site = readSite(repository);
 
   it("has no link that leads nowhere, on any page or to any heading", () => {
     expect(site.dead).toEqual([]);
@@ -32,6 +33,17 @@ describe("the site", () => {
     expect(sources).toContain("apps/docs/pages/deploy.md");
     expect(sources).toContain("apps/rookery/CONFIGURATION.md");
     expect([...site.files.keys()]).toContain("packages/admin/monitoring/alerts.yml");
+  });
+
+  it("allows git URLs wherever it installs from one, since npm 12 refuses them by default", () => {
+    const installs = site.pages.flatMap(({ source }) => {
+      const text = String(repository.read(source) ?? "");
+      return text.match(/(?:^npm config set .*\n)?.*npm install .*git\+.*/gm) ?? [];
+    });
+    expect(installs.length).toBeGreaterThan(0);
+    // A project must keep the setting, or its next `npm ci` fails.
+    const allowed = /npm install --global --allow-git=root |^npm config set allow-git=root --location=project\n/;
+    expect(installs.filter((install) => !allowed.test(install))).toEqual([]);
   });
 
   it("groups its navigation by what a reader wants to do", () => {
