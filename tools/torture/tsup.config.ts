@@ -5,6 +5,7 @@ export default defineConfig({
     main: "src/main.ts",
     "large-tree": "src/large-tree/main.ts",
     size: "src/size/main.ts",
+    "size-comparison": "src/size/comparison.ts",
     churn: "src/churn/main.ts",
     age: "src/age/main.ts",
     "age-application": "src/age/application.ts",
