@@ -19,6 +19,11 @@ export class Fifo<T> {
     return this.items[this.head + offset];
   }
 
+  /** Replaces the item at this offset, which must exist. */
+  set(offset: number, item: T): void {
+    this.items[this.head + offset] = item;
+  }
+
   push(item: T): void {
     this.items.push(item);
   }

@@ -17,6 +17,7 @@ export {
 } from "./writes/ensemble-transactions.ts";
 export { writePin } from "./writes/pin.ts";
 export { SEQUENCE_END } from "./writes/prepare.ts";
+export { mayCreateUsage } from "./writes/quotas.ts";
 export { type Operation, sessionIdOf } from "./writes/transaction.ts";
 export { decodeTransaction } from "./writes/transaction-reader.ts";
 export { STAT } from "./znode.ts";

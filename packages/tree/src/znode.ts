@@ -340,8 +340,7 @@ export function decodeRecord(node: Znode, value: Uint8Array, allocate = allocate
 
 /** The ids of a stored record's znode and ACL list. */
 export function headOfRecord(value: Uint8Array): { readonly id: number; readonly aclId: number } {
-  const from = Buffer.from(value.buffer, value.byteOffset, value.length);
-  return { id: readId(from, 2), aclId: readId(from, 8) };
+  return { id: readId(value, 2), aclId: readId(value, 8) };
 }
 
 /** The long name in a stored record whose key holds only its hash. */
@@ -352,7 +351,7 @@ export function longNameOf(value: Uint8Array): string {
 
 /** The id in a stored record. */
 export function idIn(value: Uint8Array): number {
-  return readId(Buffer.from(value.buffer, value.byteOffset, value.length), 2);
+  return readId(value, 2);
 }
 
 export function dataLengthIn(value: Uint8Array): number {

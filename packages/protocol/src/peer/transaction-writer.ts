@@ -60,6 +60,9 @@ export interface SetData {
 // without presence is left out if it has its default.
 
 function transaction(message: rookery.Transaction.$Shape): void {
+  if (message.tallies != null) {
+    for (let i = message.tallies.length - 1; i >= 0; i--) tally(message.tallies[i] as rookery.Tally.$Shape);
+  }
   if (message.format != null) {
     const before = written();
     const { number, fromMs, leaseMs } = message.format;
@@ -67,10 +70,7 @@ function transaction(message: rookery.Transaction.$Shape): void {
       uint32(leaseMs);
       tag(3, VARINT);
     }
-    if (fromMs != null && (fromMs.low | fromMs.high) !== 0) {
-      uint64(fromMs.low, fromMs.high);
-      tag(2, VARINT);
-    }
+    long(fromMs, 2);
     if (number != null && number !== 0) {
       uint32(number);
       tag(1, VARINT);
@@ -105,11 +105,23 @@ function transaction(message: rookery.Transaction.$Shape): void {
     sint32(message.failure);
     tag(4, VARINT);
   }
-  if (message.timeMs != null && (message.timeMs.low | message.timeMs.high) !== 0) {
-    uint64(message.timeMs.low, message.timeMs.high);
-    tag(3, VARINT);
-  }
+  long(message.timeMs, 3);
   origin(message.xid ?? 0, message.session?.low ?? 0, message.session?.high ?? 0);
+}
+
+function tally(message: rookery.Tally.$Shape): void {
+  const before = written();
+  long(message.bytes, 3);
+  long(message.count, 2);
+  path(message.path);
+  bytesHead(before, 13);
+}
+
+function long(value: rookery.Tally.$Shape["count"], field: number): void {
+  if (value != null && (value.low | value.high) !== 0) {
+    uint64(value.low, value.high);
+    tag(field, VARINT);
+  }
 }
 
 function origin(xid: number, sessionLow: number, sessionHigh: number): void {
@@ -198,10 +210,7 @@ function create(message: rookery.Create.$Shape): void {
     sint32(parentCversion);
     tag(6, VARINT);
   }
-  if (message.ttlMs != null && (message.ttlMs.low | message.ttlMs.high) !== 0) {
-    uint64(message.ttlMs.low, message.ttlMs.high);
-    tag(5, VARINT);
-  }
+  long(message.ttlMs, 5);
   const kind = message.kind ?? 0;
   if (kind !== 0) {
     uint32(kind);

@@ -14,6 +14,7 @@ import type { OwnWrites } from "./clients/own-writes.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { MemberContext } from "./context.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
+import { mayCount } from "./roles/quota-counts.ts";
 import type { Role } from "./roles/role.ts";
 import { freesSpace } from "./roles/space-freeing.ts";
 
@@ -53,7 +54,7 @@ export class Writes {
       opcode,
       client.inbox.arrivedMs === 0 ? nowMs : client.inbox.arrivedMs,
     );
-    client.waiting.pushWrite(proposal, end - start);
+    client.waiting.pushWrite(proposal, end - start, mayCount(opcode, buffer, start + 8, end));
     this.open.add(proposal);
     if (isKeeperWrite(opcode)) this.replies.encoder.rememberKeeperWrite(proposal, buffer.subarray(start + 8, end));
     proposal.buffer = buffer;

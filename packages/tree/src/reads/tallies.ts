@@ -5,9 +5,9 @@
 import type { Expiry, StateSnapshot, StateStore } from "@rookery/storage";
 import { cutAt, Prefixes } from "../prefixes.ts";
 import type { Scanner } from "../store/scanner.ts";
-import { childRange, nodeKey, TABLE } from "../store/schema.ts";
 import { keyOf } from "../text-keys.ts";
-import { dataLengthIn, hasChildrenIn, idIn } from "../znode.ts";
+import { dataLengthIn } from "../znode.ts";
+import { scanningBelow } from "./subtree-scan.ts";
 
 /** The count of all znodes below a path, without the znode at the path. */
 export interface Tally {
@@ -41,6 +41,8 @@ export class Tallies {
   private readonly unstored: Unstored;
   /** The finished tallies by {@link keyOf} their paths. The one that was asked for last is at the end. */
   private readonly known = new Map<string, Tally>();
+  /** How many callers of {@link hold} each path has, by its key. */
+  private readonly holds = new Map<string, number>();
   private readonly walks: Walk[] = [];
   private readonly underWay = new Set<Tally>();
   /** The paths of all tallies for which changes are counted. */
@@ -64,6 +66,39 @@ export class Tallies {
     this.known.delete(key);
     this.known.set(key, tally);
     return tally;
+  }
+
+  /** The tally of this path stays, once it is counted, until {@link release}. */
+  hold(path: string): void {
+    const key = keyOf(path);
+    this.holds.set(key, (this.holds.get(key) ?? 0) + 1);
+  }
+
+  release(path: string): void {
+    const key = keyOf(path);
+    const left = (this.holds.get(key) ?? 0) - 1;
+    if (left > 0) this.holds.set(key, left);
+    else this.holds.delete(key);
+    this.trim();
+  }
+
+  /** Takes over the tallies that the leader has counted for the present state. All stay until {@link trim}. */
+  adopt(tallies: readonly Tally[]): void {
+    for (const tally of tallies) {
+      this.prefixes.add(tally.path);
+      this.keep({ ...tally });
+    }
+  }
+
+  /** Drops the oldest tallies that are too many. */
+  trim(): void {
+    for (const [key, { path }] of this.known) {
+      if (this.known.size <= TALLIES_MAX + this.holds.size) return;
+      // mutation: held-tally-stays
+      if (this.holds.has(key)) continue;
+      this.known.delete(key);
+      this.prefixes.delete(path);
+    }
   }
 
   /** Must be called when a znode at `path` was created, deleted or resized. */
@@ -137,7 +172,10 @@ export class Tallies {
     this.prefixes.add(path);
     let done = false;
     try {
-      yield* countStored(snapshot, path, tally, this.newScanner());
+      yield* scanningBelow(snapshot, path, this.newScanner(), (record) => {
+        tally.count++;
+        tally.bytes += dataLengthIn(record);
+      });
       done = true;
     } finally {
       snapshot.close();
@@ -145,48 +183,12 @@ export class Tallies {
       if (!done) this.prefixes.delete(path);
     }
     this.keep(tally);
+    this.trim();
   }
 
   private keep(tally: Tally): void {
     const key = keyOf(tally.path);
     if (this.known.delete(key)) this.prefixes.delete(tally.path);
     this.known.set(key, tally);
-    for (const [oldest, { path }] of this.known) {
-      if (this.known.size <= TALLIES_MAX) return;
-      this.known.delete(oldest);
-      this.prefixes.delete(path);
-    }
   }
-}
-
-function* countStored(
-  snapshot: StateSnapshot,
-  path: string,
-  tally: Tally,
-  scanner: Scanner,
-): Generator<undefined, void> {
-  const top = storedIdOf(snapshot, path);
-  if (top === undefined) return;
-  const open = [top];
-  for (let id = open.pop(); id !== undefined; id = open.pop()) {
-    yield* scanner.rows(snapshot, TABLE.node, childRange(id), (_key, value) => {
-      tally.count++;
-      tally.bytes += dataLengthIn(value);
-      if (hasChildrenIn(value)) open.push(idIn(value));
-    });
-  }
-}
-
-/** The id of the znode at a path as the store has it. */
-function storedIdOf(snapshot: StateSnapshot, path: string): number | undefined {
-  const root = snapshot.get(TABLE.node, nodeKey(0, "").key);
-  let id = root === undefined ? undefined : idIn(root);
-  for (let start = 1; id !== undefined && start < path.length; ) {
-    const slash = path.indexOf("/", start);
-    const end = slash < 0 ? path.length : slash;
-    const value = snapshot.get(TABLE.node, nodeKey(id, path.slice(start, end)).key);
-    id = value === undefined ? undefined : idIn(value);
-    start = end + 1;
-  }
-  return id;
 }

@@ -5,6 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
+import { intAt } from "@rookery/protocol/internal";
 import type { StateChange } from "@rookery/storage";
 
 /** Names of the tables, in the order of {@link TABLE}. An engine is opened with these. */
@@ -93,8 +94,8 @@ export function writeId(out: Buffer, id: number, at: number): void {
   out[at + 5] = id;
 }
 
-export function readId(from: Buffer, at: number): number {
-  return from.readUIntBE(at, ID_BYTES);
+export function readId(from: Uint8Array, at: number): number {
+  return (intAt(from, at) >>> 16) * 2 ** 32 + (intAt(from, at + 2) >>> 0);
 }
 
 export interface NodeKey {
@@ -161,7 +162,7 @@ export function isHashed(key: Uint8Array): boolean {
 }
 
 export function parentInKey(key: Uint8Array): number {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).readUIntBE(0, ID_BYTES);
+  return readId(key, 0);
 }
 
 export function sessionKey(id: bigint): Buffer {

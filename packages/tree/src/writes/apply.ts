@@ -31,12 +31,23 @@ export function applyTransaction(
   transaction: Transaction,
   results?: OperationResult[],
 ): void {
-  tree.begin(position);
+  begin(tree, position, transaction);
   try {
     applyChange(tree, transaction, results);
   } finally {
-    tree.finish();
+    finish(tree, transaction);
   }
+}
+
+function begin(tree: Tree, position: LogPosition, { tallies }: Transaction): void {
+  tree.begin(position);
+  // mutation: adopt-tallies
+  if (tallies !== undefined) tree.tallies.adopt(tallies);
+}
+
+function finish(tree: Tree, { tallies }: Transaction): void {
+  if (tallies !== undefined) tree.tallies.trim();
+  tree.finish();
 }
 
 /** A tree that has no more znodes than this many steps handle is counted in one time slice. */
@@ -63,7 +74,7 @@ export function applyInTurns(
     applyTransaction(tree, position, transaction, results);
     return undefined;
   }
-  tree.begin(position);
+  begin(tree, position, transaction);
   return change.type === "closeSession"
     ? closingSession(tree, sessionIdOf(transaction), change.paths)
     : applying(tree, transaction, results);
@@ -71,14 +82,15 @@ export function applyInTurns(
 
 function isLong(tree: Tree, transaction: Transaction): boolean {
   const { change } = transaction;
-  const isLarge = tree.nodeCount > COUNTED_AT_ONCE_STEPS * tree.step;
+  // A leader of 1.8 sends no tallies, so this member counts.
+  const mayCountLong = transaction.tallies === undefined && tree.nodeCount > COUNTED_AT_ONCE_STEPS * tree.step;
   switch (change.type) {
     case "create":
-      return isLarge && countedBy(change.path) !== undefined;
+      return mayCountLong && countedBy(change.path) !== undefined;
     case "multi":
       return (
         takesSteps(tree, change.operations.length) ||
-        (isLarge && change.operations.some((one) => one.type === "create" && countedBy(one.path) !== undefined))
+        (mayCountLong && change.operations.some((one) => one.type === "create" && countedBy(one.path) !== undefined))
       );
     case "closeSession": {
       const held = tree.sessions.get(sessionIdOf(transaction))?.ephemerals.size ?? 0;
@@ -133,7 +145,7 @@ function* applying(
     tree.rest();
     yield;
   }
-  tree.finish();
+  finish(tree, transaction);
 }
 
 function applyChange(tree: Tree, transaction: Transaction, results: OperationResult[] | undefined): void {

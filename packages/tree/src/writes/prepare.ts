@@ -33,8 +33,9 @@ import { endOf, Pace } from "../steps.ts";
 import { isLongClose } from "../store/fetching.ts";
 import { parentOf, type Tree } from "../tree.ts";
 import { KIND, type Kind, Speculation, STAT, type Znode } from "../znode.ts";
+import { CarriedTallies } from "./carried-tallies.ts";
 import { readPin } from "./pin.ts";
-import { isMalformedQuota, isRootQuota, type OnQuota } from "./quotas.ts";
+import { countedBy, isMalformedQuota, isRootQuota, type OnQuota } from "./quotas.ts";
 import {
   type Change,
   type CreateChange,
@@ -63,6 +64,11 @@ export interface PrepareConfig extends AuthConfig {
    */
   readonly closesInBulk?: boolean;
   /**
+   * The caller uses {@link Preparer.prepareStep}, asks {@link Preparer.ready} before each step, and counts what
+   * {@link Preparer.uncounted} names. Then no member has to count a new quota's subtree while it applies.
+   */
+  readonly carriesTallies?: boolean;
+  /**
    * The transactions that are proposed and not applied. Without them, a recursive remove fails where one of them
    * creates a child, and a pin misses a znode that they replace.
    */
@@ -87,6 +93,9 @@ type Single = Exclude<OpCodeOf<"write">, typeof OpCode.multi | typeof OpCode.rec
 
 /** Highest TTL, in milliseconds. Source: specification §7.4. */
 const TTL_MS_MAX = 0xff_ffff_ffffn;
+
+/** In place of an error code: the request is undone, and must be asked again. Error codes are negative. */
+const UNDECIDED = 1;
 
 const NO_DATA = new Uint8Array(0);
 const OPEN = Buffer.from(OPEN_ACL_BYTES);
@@ -122,12 +131,14 @@ export class Preparer {
   /**
    * The request of which {@link prepareStep} has decided a part. Whatever else is decided takes that part back first.
    */
-  private unfinished: { readonly key: object; readonly steps: Generator<undefined, Change> } | undefined;
+  private unfinished: { readonly key: object; readonly steps: Generator<undefined, Change | number> } | undefined;
+  private readonly carried: CarriedTallies;
 
   constructor(tree: Tree, config: PrepareConfig, onQuota: OnQuota) {
     this.tree = tree;
     this.config = config;
     this.onQuota = onQuota;
+    this.carried = new CarriedTallies(tree);
   }
 
   /** Whether a request may be decided now. If not, ask again when more has been applied. */
@@ -136,21 +147,47 @@ export class Preparer {
   }
 
   /**
+   * The subtrees whose tallies the last step has missed. Its request is undone, and other requests may be decided until
+   * they are counted.
+   */
+  get uncounted(): readonly string[] {
+    return this.carried.uncounted;
+  }
+
+  /**
    * Decides a request. Never throws for what a client sent: a mistake becomes a transaction that fails.
    * @param input - Stands at the request's record. Data in the transaction is a view on it.
    * @param index - The log index at which the transaction will be proposed.
    */
   prepare(opcode: number, input: JuteReader, who: Requester, xid: number, index: number, timeMs: number): Transaction {
+    const transaction = this.decided(who, xid, timeMs, this.decide(opcode, input, who, index));
+    if (transaction === undefined) throw new Error("a preparer that carries tallies needs prepareStep");
+    return transaction;
+  }
+
+  private decide(opcode: number, input: JuteReader, who: Requester, index: number): Change | number {
     this.begin(index);
-    let change: Change | number;
     try {
-      if (isCompound(opcode)) change = endOf(this.compound(opcode, input, who));
-      else if (opcode === OpCode.reconfig) change = this.reconfig();
-      else change = this.single(opcode as Single, input, who, false) as Change | number;
+      if (isCompound(opcode)) return endOf(this.compound(opcode, input, who));
+      if (opcode === OpCode.reconfig) return this.reconfig();
+      return this.single(opcode as Single, input, who, false) as Change | number;
     } catch (error) {
-      change = codeOf(error);
+      return codeOf(error);
     }
-    return transactionOf(who, xid, timeMs, change);
+  }
+
+  private decided(who: Requester, xid: number, timeMs: number, change: Change | number): Transaction | undefined {
+    if (change === UNDECIDED) return undefined;
+    const transaction = transactionOf(who, xid, timeMs, change);
+    const { tallies } = this.carried;
+    return tallies === undefined ? transaction : { ...transaction, tallies };
+  }
+
+  /** Whether a request that has passed all checks has the tallies that it needs. */
+  private hasTallies(): boolean {
+    if (this.carried.take(this.index)) return true;
+    if (this.uncounted.length === 0) this.barrier = this.index - 1;
+    return false;
   }
 
   /**
@@ -168,7 +205,7 @@ export class Preparer {
     index: number,
     timeMs: number,
   ): Transaction | undefined {
-    if (!isCompound(opcode)) return this.prepare(opcode, input, who, xid, index, timeMs);
+    if (!isCompound(opcode)) return this.decided(who, xid, timeMs, this.decide(opcode, input, who, index));
     let { unfinished } = this;
     if (unfinished?.key !== key || index !== this.index) {
       this.begin(index);
@@ -177,7 +214,7 @@ export class Preparer {
     this.unfinished = undefined;
     try {
       const step = unfinished.steps.next();
-      if (step.done === true) return transactionOf(who, xid, timeMs, step.value);
+      if (step.done === true) return this.decided(who, xid, timeMs, step.value);
     } catch (error) {
       return transactionOf(who, xid, timeMs, codeOf(error));
     }
@@ -193,6 +230,7 @@ export class Preparer {
   private begin(index: number): void {
     this.abortUnfinished();
     this.tree.shed();
+    this.carried.reset();
     this.index = index;
   }
 
@@ -362,6 +400,11 @@ export class Preparer {
       return ErrorCode.BADARGUMENTS;
     const quota = this.quota(full, 1, data === null ? 0 : data.length);
     if (quota !== ErrorCode.OK) return quota;
+    const counted = countedBy(full);
+    if (counted !== undefined && this.config.carriesTallies === true) {
+      this.carried.note(counted);
+      if (!inMulti && !this.hasTallies()) return UNDECIDED;
+    }
 
     const kind = kindOf(type, flags, inMulti);
     const list = this.tree.proposedAcl(acl);
@@ -494,10 +537,11 @@ export class Preparer {
    * A write of ClickHouse Keeper's becomes a multi also when it comes alone (`keeper/results.ts`). Source: ClickHouse,
    * KeeperStorage.
    */
-  private *compound(opcode: number, input: JuteReader, who: Requester): Generator<undefined, Change> {
+  private *compound(opcode: number, input: JuteReader, who: Requester): Generator<undefined, Change | number> {
     const asked = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);
     if (asked.length > this.tree.step) yield;
     const change = yield* this.multi(asked, input, who);
+    if (change === UNDECIDED) return change;
     const [first] = change.operations;
     return opcode !== OpCode.multi && opcode !== KeeperOpCode.multi && first?.type === "failure" ? first : change;
   }
@@ -507,7 +551,11 @@ export class Preparer {
    * the speculations is taken back. What is applied between two steps changes nothing for it: speculations have all
    * that in them already.
    */
-  private *multi(asked: readonly KeeperWrite[], input: JuteReader, who: Requester): Generator<undefined, MultiChange> {
+  private *multi(
+    asked: readonly KeeperWrite[],
+    input: JuteReader,
+    who: Requester,
+  ): Generator<undefined, MultiChange | typeof UNDECIDED> {
     const { tree } = this;
     const operations: Operation[] = [];
     const undo: NonNullable<typeof this.undo> = [];
@@ -531,6 +579,7 @@ export class Preparer {
         tree.shed();
         yield;
       }
+      if (!this.hasTallies()) return UNDECIDED;
       undo.length = 0;
       return { type: "multi", operations };
     } finally {

@@ -11,6 +11,7 @@ import type { Znode } from "../znode.ts";
 const ROOT = "/zookeeper/quota";
 const LIMITS = "/zookeeper_limits";
 const STATS = "/zookeeper_stats";
+const STATS_BYTES = Buffer.from(STATS);
 
 /** −1 means no limit. */
 interface Limits {
@@ -173,6 +174,11 @@ export class Quotas {
 /** The path whose subtree is counted when a znode is created at `path`, if there is one. */
 export function countedBy(path: string): string | undefined {
   return limitedBy(path, STATS);
+}
+
+/** False if a request with these bytes cannot create a usage. */
+export function mayCreateUsage(request: Buffer): boolean {
+  return request.includes(STATS_BYTES);
 }
 
 /** Whether `path` would hold the limits or the usage of the root. The root cannot have a quota. */

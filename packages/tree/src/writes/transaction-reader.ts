@@ -5,6 +5,7 @@
  */
 import { ProtocolError } from "@rookery/protocol/client";
 import { ProtoReader } from "@rookery/protocol/internal";
+import type { Tally } from "../reads/tallies.ts";
 import type { Kind } from "../znode.ts";
 import type {
   Change,
@@ -39,16 +40,35 @@ function transaction(): Transaction {
   let xid = 0;
   let timeMs = 0;
   let change: Change | undefined;
+  let tallies: Tally[] | undefined;
   for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
     if (tag === 0x09) {
       sessionLow = input.fixed32();
       sessionHigh = input.fixed32();
     } else if (tag === 0x10) xid = input.sint32();
     else if (tag === 0x18) timeMs = input.uint64();
+    else if (tag === 0x6a) {
+      tallies ??= [];
+      tallies.push(tally());
+    }
     // A format follows the failure that earlier releases read instead.
     else change = changeAt(tag) ?? change;
   }
-  return { sessionHigh, sessionLow, xid, timeMs, change: known(change) };
+  const decoded = { sessionHigh, sessionLow, xid, timeMs, change: known(change) };
+  return tallies === undefined ? decoded : { ...decoded, tallies };
+}
+
+function tally(): Tally {
+  const found = { path: "", count: 0, bytes: 0 };
+  const outer = input.enter();
+  for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
+    if (tag === 0x0a) found.path = input.text();
+    else if (tag === 0x10) found.count = input.uint64();
+    else if (tag === 0x18) found.bytes = input.uint64();
+    else input.skip(tag);
+  }
+  input.leave(outer);
+  return found;
 }
 
 function changeAt(tag: number): Change | undefined {

@@ -105,6 +105,14 @@ describe("a transaction", () => {
     expect(() => decoded(nested(11, nested(1)))).toThrow("does not know");
   });
 
+  it("a transaction keeps its tallies", () => {
+    const tallies = [
+      { path: "/a", count: 2 ** 33, bytes: 2 ** 45 + 1 },
+      { path: "/b", count: 0, bytes: 0 },
+    ];
+    expect(decodeTransaction(encodeTransaction({ ...header, change: create, tallies })).tallies).toEqual(tallies);
+  });
+
   it("a transaction that is cut is refused", () => {
     for (const change of changes.filter(({ type }) => type !== "format")) {
       const encoded = encodeTransaction({ ...header, change });

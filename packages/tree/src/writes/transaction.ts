@@ -6,6 +6,7 @@ import { writeSetData } from "@rookery/protocol/internal";
 import type * as Message from "@rookery/protocol/internal/peer";
 import { longOfNumber, longOfParts } from "@rookery/protocol/internal/peer";
 import { encodeTransaction as encode } from "@rookery/protocol/peer";
+import type { Tally } from "../reads/tallies.ts";
 import type { Kind } from "../znode.ts";
 
 export interface CreateChange {
@@ -99,6 +100,8 @@ export interface Transaction {
   /** The leader's wall clock, in milliseconds since 1970. */
   readonly timeMs: number;
   readonly change: Change;
+  /** Of the subtrees whose quota usage it creates, as of just before it. Without them, each member counts. */
+  readonly tallies?: readonly Tally[];
 }
 
 export function sessionIdOf({ sessionHigh, sessionLow }: Pick<Transaction, "sessionHigh" | "sessionLow">): bigint {
@@ -125,7 +128,8 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
         ? { number: change.format, fromMs: longOfNumber(change.fromMs ?? 0), leaseMs: change.leaseMs ?? 0 }
         : null,
     multi: type === "multi" ? { operations: change.operations.map(operationMessage) } : null,
-  } satisfies Record<"session" | "xid" | "timeMs" | typeof type, unknown>;
+    tallies: transaction.tallies?.map(tallyMessage) ?? null,
+  } satisfies Record<"session" | "xid" | "timeMs" | "tallies" | typeof type, unknown>;
   // The type checker cannot see that only one of the changes is there.
   return encode(message as Message.Transaction);
 }
@@ -133,6 +137,10 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
 function messageOf(change: CreateChange): Message.Create {
   const { path, data, acl, kind, ttlMs, parentCversion, withStat } = change;
   return { path, data, acl, kind, ttlMs: longOfNumber(ttlMs), parentCversion, withStat };
+}
+
+function tallyMessage({ path, count, bytes }: Tally): NonNullable<Message.Transaction["tallies"]>[number] {
+  return { path, count: longOfNumber(count), bytes: longOfNumber(bytes) };
 }
 
 function operationMessage(operation: Operation): Message.Operation {

@@ -18,6 +18,13 @@ describe("servers that act without a request", { timeout: RUN_MS }, () => {
     expect(await runBackground(3)).toEqual(result);
   });
 
+  it("count the subtrees of new quotas exactly", async () => {
+    const { violation, counts } = await runBackground(40_004);
+    expect(violation).toBeUndefined();
+    // The story ends with twelve counts, so more than that were made under load.
+    expect(counts.counted).toBeGreaterThan(12);
+  });
+
   it("delete only the znodes that are due", async () => {
     const { violation, counts } = await runBackground(4);
     expect(violation).toBeUndefined();

@@ -6,6 +6,7 @@ import { discardedState } from "./discarded-state.ts";
 import { drains } from "./drains.ts";
 import { fullLogs } from "./full-logs.ts";
 import { localSessions } from "./local-sessions.ts";
+import { QUOTAS_PLAN, quotas } from "./quotas.ts";
 import { readOnlyMode } from "./read-only-mode.ts";
 import { slowCatchUp } from "./slow-catch-up.ts";
 import { SLOW_RECEIVER_PLAN, slowReceiver } from "./slow-receiver.ts";
@@ -20,6 +21,7 @@ const STORIES: readonly ((world: World) => Story)[] = [
   slowCatchUp,
   slowReceiver,
   drains,
+  quotas,
 ];
 /** Low seeds choose among fewer stories, so that a new story does not change what they do. */
 const EARLIER = [
@@ -27,6 +29,7 @@ const EARLIER = [
   { seedMax: 10_000, stories: 5 },
   { seedMax: 20_000, stories: 6 },
   { seedMax: 30_000, stories: 7 },
+  { seedMax: 40_000, stories: 8 },
 ];
 
 /** Runs the story of a seed to its end or to the first violation. Never rejects. */
@@ -35,7 +38,7 @@ export function runBackground(
   { trace }: { readonly trace?: (line: string) => void } = {},
 ): Promise<EnsemblesResult> {
   const story = backgroundStoryOf(seed);
-  const plan = story === slowReceiver ? SLOW_RECEIVER_PLAN : {};
+  const plan = story === slowReceiver ? SLOW_RECEIVER_PLAN : story === quotas ? QUOTAS_PLAN : {};
   return runStory(new World(seed, trace, { logEntriesKept: 0, ...plan }), story);
 }
 

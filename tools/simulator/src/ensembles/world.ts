@@ -74,6 +74,7 @@ export class World implements Host {
     superseded: 0,
     writes: 0,
     deleted: 0,
+    counted: 0,
     discarded: 0,
     actions: 0,
     restores: 0,

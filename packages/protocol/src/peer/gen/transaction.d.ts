@@ -59,6 +59,9 @@ export namespace rookery {
         /** Transaction format. */
         format?: (rookery.Format.$Properties|null);
 
+        /** Transaction tallies. */
+        tallies: rookery.Tally.$Properties[];
+
         /** Transaction change. */
         change?: ("failure"|"create"|"delete"|"setData"|"setAcl"|"createSession"|"closeSession"|"multi");
 
@@ -151,6 +154,9 @@ export namespace rookery {
             /** Transaction format */
             format?: (rookery.Format.$Properties|null);
 
+            /** Transaction tallies */
+            tallies?: (rookery.Tally.$Properties[]|null);
+
             /** Transaction change */
             change?: ("failure"|"create"|"delete"|"setData"|"setAcl"|"createSession"|"closeSession"|"multi");
 
@@ -172,10 +178,109 @@ export namespace rookery {
           closeSession?: rookery.CloseSession.$Shape|null;
           multi?: rookery.Multi.$Shape|null;
           format?: rookery.Format.$Shape|null;
+          tallies?: rookery.Tally.$Shape[]|null;
           $unknowns?: Uint8Array[];
         } & (
           ({ change?: undefined; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "failure"; failure: number; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "create"; failure?: null; create: rookery.Create.$Shape; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "delete"; failure?: null; create?: null; "delete": rookery.Delete.$Shape; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "setData"; failure?: null; create?: null; "delete"?: null; setData: rookery.SetData.$Shape; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "setAcl"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl: rookery.SetAcl.$Shape; createSession?: null; closeSession?: null; multi?: null }|{ change?: "createSession"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession: rookery.CreateSession.$Shape; closeSession?: null; multi?: null }|{ change?: "closeSession"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession: rookery.CloseSession.$Shape; multi?: null }|{ change?: "multi"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi: rookery.Multi.$Shape })
         );
+    }
+
+    /**
+     * Properties of a Tally.
+     * @deprecated Use rookery.Tally.$Properties instead.
+     */
+    interface ITally extends rookery.Tally.$Properties {
+    }
+
+    /** Represents a Tally. */
+    class Tally {
+
+        /**
+         * Constructs a new Tally.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: rookery.Tally.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Tally path. */
+        path: string;
+
+        /** Tally count. */
+        count: Long;
+
+        /** Tally bytes. */
+        bytes: Long;
+
+        /**
+         * Creates a new Tally instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Tally instance
+         */
+        static create(properties: rookery.Tally.$Shape): rookery.Tally & rookery.Tally.$Shape;
+        static create(properties?: rookery.Tally.$Properties): rookery.Tally;
+
+        /**
+         * Encodes the specified Tally message. Does not implicitly {@link rookery.Tally.verify|verify} messages.
+         * @param message Tally message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: rookery.Tally.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Tally message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {rookery.Tally & rookery.Tally.$Shape} Tally
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): rookery.Tally & rookery.Tally.$Shape;
+
+        /**
+         * Creates a Tally message from a plain object. Also converts values to their respective internal types.
+         * @param object Plain object
+         * @returns Tally
+         */
+        static fromObject(object: { [k: string]: any }): rookery.Tally;
+
+        /**
+         * Creates a plain object from a Tally message. Also converts values to other types if specified.
+         * @param message Tally
+         * @param [options] Conversion options
+         * @returns Plain object
+         */
+        static toObject(message: rookery.Tally, options?: $protobuf.IConversionOptions): { [k: string]: any };
+
+        /**
+         * Converts this Tally to JSON.
+         * @returns JSON object
+         */
+        toJSON(): { [k: string]: any };
+    }
+
+    namespace Tally {
+
+        /** Properties of a Tally. */
+        interface $Properties {
+
+            /** Tally path */
+            path?: (string|null);
+
+            /** Tally count */
+            count?: (Long|null);
+
+            /** Tally bytes */
+            bytes?: (Long|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Tally. */
+        type $Shape = rookery.Tally.$Properties;
     }
 
     /**

@@ -164,7 +164,8 @@ export class Pump {
 
   /**
    * The one rule for pings: a ping overtakes the requests before it if they may wait long. That is so if a gate holds
-   * them back, the store is cold, or they have waited long already. Clients keep no zxid of a ping's reply.
+   * them back, the store is cold, they are long work, or they have waited long already. Clients keep no zxid of a
+   * ping's reply.
    */
   private answerPingEarly(client: Client): boolean {
     const { base, authentication } = this.parts;
@@ -172,7 +173,7 @@ export class Pump {
     // A server without a leader answers nobody, and neither does one without a lease.
     if (client.outbox.isHeld || base.turn.lacksLease || !authentication.isSatisfied(client)) return false;
     const oldestMs = waiting.peek()?.receivedMs ?? inbox.at(0)?.arrivedMs ?? Number.NEGATIVE_INFINITY;
-    const mayWaitLong = (inbox.length > 0 && inbox.isBlocked) || base.tree.isCold;
+    const mayWaitLong = (inbox.length > 0 && inbox.isBlocked) || base.tree.isCold || waiting.isLong;
     if (!mayWaitLong && base.turn.nowMs - oldestMs < OVERTAKEN_AFTER_MS) return false;
     const { epoch, counter } = base.tree.applied;
     client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);

@@ -21,6 +21,8 @@ const READ_AHEAD_AFTER_SHARE = 0.25;
 const SILENT_TICKS = 2;
 /** No request waits at the head of its connection for longer than two session timeouts, or this if it is more. */
 const STUCK_MS_MIN = 60_000;
+/** Long work gets so much more for each znode of the tree. A scan from a slow disk on a busy server takes a fifth. */
+const STUCK_MS_PER_ZNODE = 0.1;
 
 interface Host {
   readonly clients: ReadonlySet<Client>;
@@ -100,7 +102,8 @@ export class Liveness {
     const { inbox, waiting, outbox, vitals } = client;
     const oldest = waiting.peek() ?? inbox.at(0);
     vitals.countOldest(oldest, outbox.awaitsReader || this.connections.memory.isTight, elapsedMs);
-    if (vitals.oldestMs <= Math.max(STUCK_MS_MIN, 2 * timeoutMs)) return undefined;
+    const scanMs = waiting.isLong ? STUCK_MS_PER_ZNODE * this.base.tree.nodeCount : 0;
+    if (vitals.oldestMs <= Math.max(STUCK_MS_MIN, 2 * timeoutMs) + scanMs) return undefined;
     const fields = { opcode: oldest?.opcode, waitedMs: Math.round(vitals.oldestMs), dispatched: waiting.length };
     this.base.logger.error(
       { code: "REQUEST_STUCK", ...logFieldsOf(client), ...fields },

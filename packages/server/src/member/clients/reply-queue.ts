@@ -7,6 +7,8 @@ import { Fifo } from "@rookery/protocol/internal";
 export class ReplyQueue<Item> {
   /** The steps of the first request, while that is a read which is answered over several turns. */
   longRead: Iterator<undefined, unknown> | undefined = undefined;
+  /** The last request is a write for which the leader may count a subtree. */
+  endsWithCount = false;
   /** The first request could be answered, but waits for the client to read, or for memory. */
   isParked = false;
   /** The bytes of the reads' frames, and the memory that is reserved for their replies. */
@@ -15,6 +17,11 @@ export class ReplyQueue<Item> {
   /** The length of the connection's last write. */
   writeBytes = 0;
   private readonly items = new Fifo<Item>();
+
+  /** Whether the connection waits for work that can take as long as a scan of the tree. */
+  get isLong(): boolean {
+    return this.longRead !== undefined || this.endsWithCount;
+  }
 
   get length(): number {
     return this.items.length;
@@ -37,11 +44,13 @@ export class ReplyQueue<Item> {
   }
 
   shift(): Item | undefined {
+    if (this.items.length === 1) this.endsWithCount = false;
     return this.items.shift();
   }
 
   clear(): void {
     this.items.clear();
+    this.endsWithCount = false;
   }
 
   setLongRead(steps: Iterator<undefined, unknown> | undefined): void {
@@ -60,7 +69,8 @@ export class ReplyQueue<Item> {
     this.reservedBytes += bytes;
   }
 
-  pushWrite(write: Item, bytes: number): void {
+  pushWrite(write: Item, bytes: number, mayCount: boolean): void {
+    this.endsWithCount = mayCount;
     this.items.push(write);
     this.writeBytes = bytes;
   }

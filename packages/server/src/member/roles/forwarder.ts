@@ -63,9 +63,9 @@ export class Forwarder {
   private answered: number;
   private revalidation: number;
   /**
-   * The requests from number `answered` on, and the bytes of each. Some of them may have been answered out of order.
+   * The requests from number `answered` on, and the bytes of each. Those that were answered out of order are undefined.
    */
-  private readonly waiting = new Fifo<Proposal>();
+  private readonly waiting = new Fifo<Proposal | undefined>();
   private readonly waitingSizes = new Fifo<number>();
   /** The bytes of the requests that were sent and have no answer. */
   private sentBytes = 0;
@@ -189,6 +189,8 @@ export class Forwarder {
       inFlight.forwardedBytes -= bytes;
       this.sentBytes -= bytes;
       proposal.index = index > 0 ? index : -1;
+      // An earlier request may wait for a quota's count, and must not keep all later ones in memory.
+      waiting.set(offset, undefined);
       const isOvertaken = index <= inFlight.own.passedIndex && inFlight.own.has(proposal);
       if (index <= 0 || proposal.opcode === RECLAIM || isOvertaken)
         answered(proposal, index > 0 ? accepted(index) : rejected(code));

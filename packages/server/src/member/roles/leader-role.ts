@@ -25,6 +25,7 @@ import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { LeaseLength } from "./lease-length.ts";
 import { Ownership, type OwnershipParts } from "./ownership.ts";
 import { Proposer } from "./proposer.ts";
+import { QuotaCounts } from "./quota-counts.ts";
 import { type ExpiryParts, SessionExpiry } from "./session-expiry.ts";
 import { bytesOfWork, estimateOf, type LeaderTasks, type OwnWork, sessionOfWork, type Work } from "./work.ts";
 import { WorkPrefetcher } from "./work-prefetcher.ts";
@@ -54,6 +55,7 @@ export class LeaderRole implements LeaderTasks {
   private readonly identityReader = new IdentityReader();
   private readonly scheduler: Scheduler<Work>;
   private readonly cold: WorkPrefetcher;
+  private readonly counts: QuotaCounts;
   private readonly replies: ForwardReplies;
   /** The names of the tasks that wait in the scheduler. */
   private readonly queuedTaskNames = new Set<string>();
@@ -73,6 +75,7 @@ export class LeaderRole implements LeaderTasks {
     this.writes = parts.writes;
     this.scheduler = new Scheduler({ flowMax: base.bounds.sessionCostMax, allMax: base.bounds.allCostMax });
     this.cold = new WorkPrefetcher(base, this.scheduler, () => this.resumeLater());
+    this.counts = new QuotaCounts(base);
     this.replies = new ForwardReplies((to, message) => replication.sendAhead(to, message));
     const { clock, owners } = sessions.lead(replication.core.last.index, (sid) => replication.leases.of(sid));
     this.owners = owners;
@@ -88,6 +91,7 @@ export class LeaderRole implements LeaderTasks {
     this.isStopped = true;
     this.expiry.stop();
     this.cleanup.stop();
+    this.counts.stop();
     this.leaseLength.stop();
   }
 
@@ -188,9 +192,30 @@ export class LeaderRole implements LeaderTasks {
       // mutation: decision-awaits-prefetch
       if (isCold && this.cold.delays(work)) break;
       scheduler.begin();
-      if (this.perform(work)) scheduler.finish(this.proposer.takeCost(), this.replication.nextIndex - 1);
+      if (this.perform(work)) {
+        scheduler.finish(this.proposer.takeCost(), this.replication.nextIndex - 1);
+        this.counts.end(work);
+      } else if (this.proposer.preparer.uncounted.length > 0) this.countFor(work);
     }
     this.replies.flush();
+  }
+
+  /** The request creates a quota. Its session waits until the subtree is counted, and the other sessions go on. */
+  private countFor(work: Work): void {
+    const unpark = this.scheduler.park();
+    this.counts.begin(work, this.proposer.preparer.uncounted, (hasFailed) => {
+      if (hasFailed) this.proposer.refuse(work);
+      unpark();
+      // mutation: resume-after-count
+      this.resumeLater();
+    });
+  }
+
+  /** Takes requests out of the scheduler, as `Scheduler.remove` does. */
+  private remove(isRemoved: (work: Work) => boolean, flow?: number): Work[] {
+    const removed = this.scheduler.remove(isRemoved, flow);
+    for (const work of removed) this.counts.end(work);
+    return removed;
   }
 
   /** Returns false if the work takes more steps. */
@@ -296,7 +321,7 @@ export class LeaderRole implements LeaderTasks {
   }
 
   private discardFrom(sid: number): void {
-    if (this.scheduler.remove((work) => work.kind === "forwarded" && work.from === sid).length > 0) this.resumeLater();
+    if (this.remove((work) => work.kind === "forwarded" && work.from === sid).length > 0) this.resumeLater();
   }
 
   // ── Sessions ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -326,7 +351,7 @@ export class LeaderRole implements LeaderTasks {
   /** Rejects the session's queued requests. */
   private cancelQueued(session: ServerSession): void {
     const flow = hashOfSession(session.high, session.low);
-    const removed = this.scheduler.remove((work) => sessionOfWork(work) === session, flow);
+    const removed = this.remove((work) => sessionOfWork(work) === session, flow);
     if (removed.length === 0) return;
     for (const work of removed) {
       if (work.kind === "own") this.dequeued(work);

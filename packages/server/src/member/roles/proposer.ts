@@ -23,7 +23,7 @@ import { accepted, type Decision, rejected } from "./decision.ts";
 import { Reconfigurer, requestIn } from "./reconfigurer.ts";
 import { Sequences } from "./sequence-overflow-monitor.ts";
 import { freesSpace } from "./space-freeing.ts";
-import { costOf } from "./work.ts";
+import { costOf, type Work } from "./work.ts";
 
 /** A request with more bytes may take long to decide. */
 const LONG_BYTES = 16 << 10;
@@ -53,6 +53,8 @@ export class Proposer {
    */
   private readonly appliedMin: number;
   private readonly input = new JuteReader();
+  /** The keys of the requests whose count has failed. */
+  private readonly refused = new WeakSet<object>();
   /** The cost of the last proposal. */
   private cost = 1;
   /**
@@ -78,7 +80,15 @@ export class Proposer {
     const onAclTooLarge = (identities: readonly Identity[]) => reportAclTooLarge(base, identities);
     const inFlightNow = () => this.transactionsInFlight();
     const validated = { path: LIMITS_PATH, accepts: isWellFormed };
-    const config = { ...options, validated, closesInBulk: true, onSequence, onAclTooLarge, inFlight: inFlightNow };
+    const config = {
+      ...options,
+      validated,
+      closesInBulk: true,
+      carriesTallies: true,
+      onSequence,
+      onAclTooLarge,
+      inFlight: inFlightNow,
+    };
     this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
       if (hard) stats.quotaRefused(path);
       base.refusals.warn(
@@ -119,6 +129,11 @@ export class Proposer {
     const { cost } = this;
     this.cost = 1;
     return cost;
+  }
+
+  /** The count that this request needs has failed for lack of disk space, so the request fails too. */
+  refuse(work: Work): void {
+    if (work.kind !== "task") this.refused.add(work.kind === "own" ? work.proposal : work.request);
   }
 
   decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): boolean {
@@ -193,7 +208,9 @@ export class Proposer {
       const transaction = this.preparer.prepareStep(key, opcode, input, who, xid, replication.nextIndex, timeMs);
       if (transaction !== undefined) this.propose(transaction, proposal, bytes);
       if (transaction === undefined || bytes > LONG_BYTES || isKeeperWrite(opcode)) this.onSlowDecision();
-      return transaction !== undefined;
+      if (transaction !== undefined) return true;
+      if (this.preparer.uncounted.length === 0 || !this.refused.has(key)) return false;
+      code = ErrorCode.SYSTEMERROR;
     }
     const { sessionHigh, sessionLow } = who;
     this.propose({ sessionHigh, sessionLow, xid, timeMs, change: { type: "failure", code } }, proposal, 1);

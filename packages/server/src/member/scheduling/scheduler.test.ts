@@ -31,6 +31,22 @@ const costOf = (items: readonly Item[], name: string) =>
   items.filter((item) => item.name === name).reduce((sum, item) => sum + (item.realCost ?? item.cost), 0);
 
 describe("the scheduler", () => {
+  // kills mutation: parked-flow-keeps-order
+  it.each(["unparked", "removed"])("passes over a flow until its parked item is %s", (how) => {
+    const scheduler = new Scheduler<Item>();
+    scheduler.push(1, { name: "a", cost: 1 });
+    scheduler.begin();
+    const unpark = scheduler.park();
+    expect([scheduler.admits(1), scheduler.admits(2)]).toEqual([false, true]);
+    scheduler.push(1, { name: "b", cost: 1 });
+    scheduler.push(2, { name: "c", cost: 1 });
+    expect(names(serve(scheduler))).toBe("c");
+    if (how === "removed") scheduler.remove(({ name }) => name === "a");
+    else unpark();
+    expect(names(serve(scheduler))).toBe(how === "removed" ? "b" : "ab");
+    expect(scheduler.flowCount).toBe(0);
+  });
+
   // kills mutation: charge-flow
   it("the scheduler gives busy flows equal shares of their real cost, whatever they were estimated at", () => {
     const scheduler = new Scheduler<Item>();

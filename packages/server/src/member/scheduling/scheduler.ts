@@ -42,6 +42,8 @@ class Flow<Item> {
   /** It is in the heap, or its item is being served. */
   isActive = false;
   occupied = 0;
+  /** Its first item, while that waits for `unpark`. */
+  parked: Item | undefined = undefined;
 
   constructor(readonly key: number) {}
 }
@@ -75,7 +77,9 @@ export class Scheduler<Item extends Scheduled> {
    */
   admits(key: number): boolean {
     if (this.peek() !== undefined || this.occupied >= this.windows.allMax) return false;
-    return this.flows.size === 0 || (this.flows.get(key)?.occupied ?? 0) < this.windows.flowMax;
+    const flow = this.flows.size === 0 ? undefined : this.flows.get(key);
+    // mutation: parked-flow-keeps-order
+    return flow === undefined || (flow.occupied < this.windows.flowMax && flow.parked === undefined);
   }
 
   push(key: number, item: Item): void {
@@ -142,6 +146,29 @@ export class Scheduler<Item extends Scheduled> {
     this.insert(flow);
   }
 
+  /**
+   * Puts the item that is being served back, first in its flow. The flow is passed over until the item is removed, or
+   * the function that is returned is called. A reserved item cannot be parked.
+   */
+  park(): () => void {
+    const { current, currentFlow: flow } = this;
+    if (current === undefined || flow === undefined) throw new Error("no item of a flow is being served");
+    this.current = undefined;
+    this.currentFlow = undefined;
+    flow.items.unshift(current);
+    flow.parked = current;
+    flow.isActive = false;
+    return () => {
+      if (flow.parked === current) this.unpark(flow);
+    };
+  }
+
+  private unpark(flow: Flow<Item>): void {
+    flow.parked = undefined;
+    if (flow.items.length > 0) this.activate(flow);
+    else this.deactivate(flow);
+  }
+
   /** Notes work in the pipeline. Indexes must ascend. */
   occupy(key: number, fullCost: number, index: number): void {
     const cost = fullCost - 1;
@@ -176,13 +203,15 @@ export class Scheduler<Item extends Scheduled> {
       removed.push(current);
       this.finish(current.cost);
     }
-    const sift = (items: Fifo<Item> | undefined) => {
-      for (const item of items?.drain() ?? []) (isRemoved(item) ? removed : items)?.push(item);
+    const sift = (items: Fifo<Item>) => {
+      for (const item of items.drain()) (isRemoved(item) ? removed : items).push(item);
     };
-    if (key !== undefined) sift(this.flows.get(key)?.items);
-    else {
-      for (const { items } of [...this.flows.values(), { items: this.reserved }]) sift(items);
+    for (const flow of key === undefined ? [...this.flows.values()] : [this.flows.get(key)]) {
+      if (flow === undefined) continue;
+      sift(flow.items);
+      if (flow.parked !== undefined && flow.parked !== flow.items.peek()) this.unpark(flow);
     }
+    if (key === undefined) sift(this.reserved);
     return removed;
   }
 
@@ -213,7 +242,7 @@ export class Scheduler<Item extends Scheduled> {
   }
 
   private activate(flow: Flow<Item>): void {
-    if (flow.isActive || flow.occupied >= this.windows.flowMax) return;
+    if (flow.isActive || flow.parked !== undefined || flow.occupied >= this.windows.flowMax) return;
     flow.isActive = true;
     flow.start = Math.max(flow.start, this.virtualTime);
     this.assignTag(flow, flow.items.peek() as Item);

@@ -19,8 +19,8 @@ export class ConnectionGate implements Gate {
     if (client.state === "opening" || client.isAuthenticating) return "wait";
     if (client.outbox.isHeld) return "wait";
     // A write behind a long read could not be applied before the read is answered, and all later writes would wait with
-    // it.
-    if (client.waiting.longRead !== undefined || client.waiting.isParked) return "wait";
+    // it. Writes behind a quota's count would hold capacity that other clients need.
+    if (client.waiting.isLong || client.waiting.isParked) return "wait";
     const { waitingMax, heldBytesMax } = this.bounds;
     if (client.waiting.length >= waitingMax || client.waiting.heldBytes > heldBytesMax) return "wait";
     return this.connections.isCongested(client) ? "wait" : "pass";
