@@ -74,14 +74,11 @@ describe("long work", () => {
     for (const one of [client, reader, other]) one.take();
     for (const request of [ask.children(1, "/p"), ask.ping(), ask.get(2, "/p")]) again.send(reader, request);
     again.send(other, ask.create(1, "/p/new"));
-    expect(reader.take()).toEqual([]);
+    // Only the ping overtakes: a client that waits for it may send no other.
+    expect(reader.take()).toEqual([expect.stringMatching(/^-2: zxid \d+ err 0$/)]);
     await again.runtime.settle();
     const names = [...many, "new"].reduce<number>((sum, n) => sum + 4 + `${n}`.length, 4);
-    expect(reader.take().map((line) => line.replace(/zxid \d+ /, ""))).toEqual([
-      `1: err 0 +${names}`,
-      "-2: err 0",
-      "2: err 0 +72",
-    ]);
+    expect(reader.take().map((line) => line.replace(/zxid \d+ /, ""))).toEqual([`1: err 0 +${names}`, "2: err 0 +72"]);
   });
 
   it("a multiRead of several long lists shows one point in time, whatever is written meanwhile", async () => {
