@@ -31,7 +31,10 @@ export async function state(request: StateRequest, output: Writable = process.st
   const isShown = largest !== undefined || fstatSync(process.stdout.fd).isFile();
   const use = (contents: Contents) => {
     progress.end();
-    return printLines(largest === undefined ? linesOf(contents, request) : largestOf(contents, request, progress), output);
+    return printLines(
+      largest === undefined ? linesOf(contents, request) : largestOf(contents, request, progress),
+      output,
+    );
   };
   await withContents(source, use, { keys, begin: progress.begin, showsZnodes: isShown }).finally(() => progress.end());
 }

@@ -54,8 +54,7 @@ const output = new Writable({
 });
 
 const COMMANDS: { readonly [name: string]: (directory: string) => Promise<unknown> } = {
-  state: (source) =>
-    state({ source, path: "/", json: false, largest: undefined, depth: 1 }, output),
+  state: (source) => state({ source, path: "/", json: false, largest: undefined, depth: 1 }, output),
   log: (directory) =>
     consume(
       log(

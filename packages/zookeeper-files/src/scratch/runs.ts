@@ -4,7 +4,7 @@
  */
 import type { Spool } from "./scratch.ts";
 
-export const HEAD_BYTES = 8;
+const HEAD_BYTES = 8;
 const WRITE_BYTES = 128 * 1024;
 
 /** A range of a spool. */

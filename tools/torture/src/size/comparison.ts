@@ -104,5 +104,7 @@ function anonymousMib(server: Server): number {
 }
 
 function printRow(name: string, values: readonly number[]): void {
-  console.log(`| ${name} | ${values.map((value) => value.toLocaleString("en", { maximumSignificantDigits: 3 })).join(" | ")} |`);
+  console.log(
+    `| ${name} | ${values.map((value) => value.toLocaleString("en", { maximumSignificantDigits: 3 })).join(" | ")} |`,
+  );
 }

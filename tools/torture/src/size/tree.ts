@@ -1,6 +1,6 @@
 /** The tree of the size check: what is in it, how it is made, and whether a server has exactly that. */
 import { crc32 } from "node:zlib";
-import { type Client, connect, type GetResult } from "@rookery/client";
+import { type Client, connect, type GetResult, isCoordinationError } from "@rookery/client";
 import { inSlots } from "@rookery/testkit/fault-injection";
 
 export const DATA_BYTES = 100;
@@ -9,6 +9,7 @@ export const WIDE_CHILDREN = 150_000;
 /** So many znodes share a parent, and a request. */
 export const BATCH = 1000;
 const BATCHES_IN_FLIGHT = 4;
+const ATTEMPTS = 5;
 
 /** What each znode must look like, by its number. */
 export interface Expected {
@@ -27,7 +28,7 @@ export function dataOf(znode: number, version: number): Buffer {
 
 /** Runs `use` in a session of its own. */
 export async function withClient<T>(servers: string, use: (client: Client) => Promise<T>): Promise<T> {
-  const client = await connect(servers, { connectTimeoutMs: 120_000 });
+  const client = await connect(servers, { connectTimeoutMs: 120_000, sessionTimeoutMs: 40_000 });
   try {
     return await use(client);
   } finally {
@@ -37,13 +38,13 @@ export async function withClient<T>(servers: string, use: (client: Client) => Pr
 
 /** Creates the znodes that the load changes, and the large directory. */
 export async function createTree(client: Client, znodes: number): Promise<void> {
-  await inBatches(znodes, (batch) => {
+  await createBatches(znodes, (batch) => {
     const all = client.transaction().create(parentOf(batch), "");
     for (const znode of numbersOf(batch)) all.create(pathOf(znode), dataOf(znode, 0));
     return all.commit();
   });
   await client.create(WIDE);
-  await inBatches(WIDE_CHILDREN, (batch) => {
+  await createBatches(WIDE_CHILDREN, (batch) => {
     const all = client.transaction();
     for (const child of numbersOf(batch)) all.create(`${WIDE}/child-${child}`, dataOf(child, 0));
     return all.commit();
@@ -77,6 +78,20 @@ export async function compareTree(client: Client, { versions, mzxids }: Expected
     }
   });
   return checksum;
+}
+
+/** A server whose heap is filling up may pause for long. A batch is atomic, so it can be sent again. */
+function createBatches(count: number, create: (batch: number) => Promise<unknown>): Promise<unknown> {
+  return inBatches(count, async (batch) => {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await create(batch);
+      } catch (error) {
+        if (attempt > 1 && isCoordinationError(error, "NODE_EXISTS")) return;
+        if (attempt === ATTEMPTS || !isCoordinationError(error, "CONNECTION_LOSS")) throw error;
+      }
+    }
+  });
 }
 
 function inBatches(count: number, act: (batch: number) => Promise<unknown>): Promise<unknown> {
