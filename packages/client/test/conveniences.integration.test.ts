@@ -130,7 +130,8 @@ it.each([
   ["ensurePath", (client: Client) => client.ensurePath("/a", { container: true })],
 ])("%s makes a missing chroot persistent, and only the znodes below it containers", async (name, act) => {
   const client = zk.namespace(`/chroot-${name}/app`);
-  const create = vi.spyOn(Object.getPrototypeOf(client) as Client, "create");
+  // Every create passes here, also one in a transaction.
+  const create = vi.spyOn(Object.getPrototypeOf(client) as { createOperation: Client["create"] }, "createOperation");
   onTestFinished(() => create.mockRestore());
   await act(client);
   const modes = Object.fromEntries(create.mock.calls.map(([path, , options]) => [path, options?.mode]));
@@ -139,6 +140,12 @@ it.each([
     "persistent",
     "container",
   ]);
+});
+
+it("ensurePath succeeds for each of several clients that create the same levels at once", async () => {
+  await using other = await connect(`${server.connectString}${zk.chroot}`);
+  await Promise.all([zk.ensurePath("/race/a/b/c"), other.ensurePath("/race/a/b/d"), other.ensurePath("/race/e/f")]);
+  expect(await zk.getAllChildrenNumber("/race")).toBe(6);
 });
 
 it("deleteRecursive deletes more children than one reply can name", async () => {

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import dropIn from "@rookery/node-zookeeper-client";
 import { rookeryCommand } from "@rookery/testkit/server";
 import { expect, it, onTestFinished } from "vitest";
-import { countRow, withGiven } from "./measure.ts";
+import { countRow, give } from "./measure.ts";
 import { PARTS, shellPlayer } from "./parts.ts";
 import { LocalPlayer, type Player } from "./players.ts";
 import { nameAt, type Row } from "./row.ts";
@@ -43,7 +43,7 @@ it.for(Object.entries(PLAYERS))(
       const [small, large] = row.sizes;
       for (const size of [small, Math.min(10 * small, large)]) {
         const name = nameAt(row, size);
-        const counts = await withGiven(row, size, [side], ([path = ""]) => countRow(row, size, path, side));
+        const counts = await countRow(row, size, await give(row, size, side.setup), side);
         const known = recorded.get(name) ?? Number.NaN;
         const bytes = Math.abs(counts.bytes - known) <= BYTES_MARGIN * known ? known : Math.round(counts.bytes);
         const [requests, roundTrips] = [counts.requests, counts.roundTrips].map((count) => Number(count.toFixed(3)));

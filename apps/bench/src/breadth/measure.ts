@@ -30,29 +30,37 @@ export interface Effort {
   readonly rounds: number;
 }
 
-/** The second repetition shows what the first has left behind. */
-const COUNTED_REPEATS = 2;
-const GROWTH_MAX = 30;
+/** A round is at most so many times as long as the one before. */
+const STEP_MAX = 30;
 let rowsPlayed = 0;
 
-/** Creates the row's znodes, and removes them when `use` has ended. */
+/** Creates the row's znodes below a new root, and resolves to its path. */
+export async function give(row: Row, size: number, setup: Client): Promise<string> {
+  const path = `/r${String(rowsPlayed++).padStart(5, "0")}/n`;
+  await setup.create(rootOf(path));
+  await row.given?.({ setup, size, path });
+  return path;
+}
+
+function rootOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/"));
+}
+
+/** Gives each side the row's znodes, and removes them when `use` has ended. */
 export async function withGiven<Result>(
   row: Row,
   size: number,
   sides: readonly Contestant[],
   use: (paths: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
-  const roots = sides.map(() => `/r${String(rowsPlayed++).padStart(5, "0")}`);
+  const paths: string[] = [];
+  for (const { setup } of sides) paths.push(await give(row, size, setup));
   try {
-    for (const [at, { setup }] of sides.entries()) {
-      await setup.create(roots[at] as string);
-      await row.given?.({ setup, size, path: `${roots[at]}/n` });
-    }
-    return await use(roots.map((root) => `${root}/n`));
+    return await use(paths);
   } finally {
     for (const [at, { setup, player }] of sides.entries()) {
       await player.finish();
-      await removeTree(setup, roots[at] as string);
+      await removeTree(setup, rootOf(paths[at] as string));
     }
   }
 }
@@ -60,13 +68,13 @@ export async function withGiven<Result>(
 export async function countRow(row: Row, size: number, path: string, side: Contestant): Promise<Counts> {
   const { player, relay, serverPort } = side;
   await player.prepare(row.name, { size, path, port: relay.port, serverPort });
-  const count = async (repeats: number) => {
-    await player.before(repeats);
-    return relay.count(player.pids(), () => player.run(repeats));
+  const count = async () => {
+    await player.before(1);
+    return relay.count(player.pids(), () => player.run(1));
   };
   // The first call also creates parents and sets watches. It runs in lockstep too, so that it leaves the same state.
-  await count(1);
-  const counts = await count(COUNTED_REPEATS);
+  await count();
+  const counts = await count();
   await player.finish();
   return counts;
 }
@@ -102,7 +110,7 @@ async function warmUp(side: Side, roundMs: number): Promise<number> {
     // One repetition that takes many rounds' time is warm-up enough.
     if (repeats === 1 && totalMs > 5 * roundMs) return 1;
     if (totalMs > roundMs / 2) long += 1;
-    repeats = Math.max(1, Math.round(repeats * Math.min(GROWTH_MAX, roundMs / totalMs)));
+    repeats = Math.max(1, Math.round(repeats * Math.min(STEP_MAX, roundMs / totalMs)));
   }
   return repeats;
 }

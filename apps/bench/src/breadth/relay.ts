@@ -153,7 +153,7 @@ export class Relay {
         await link.answered();
       }
       // The events that a write fires on other connections leave the server before a later reply.
-      if (links.length > 1 || busy.length === 0) await this.#barrier.exists("/");
+      if (links.length > 1) await this.#barrier.exists("/");
       await nextIteration();
       const isQuiet = links.every((link) => link.replies.isEmpty && link.requests.isEmpty);
       for (const link of links) link.deliver();
