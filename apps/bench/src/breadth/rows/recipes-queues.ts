@@ -89,7 +89,7 @@ const JOBS: Shape = {
 };
 
 export const QUEUE_ROWS: readonly Row[] = [
-  withClient("Queue.offer, # callers", CALLERS, (zk, { path, size }) => {
+  withClient("Queue.offer, # callers", { ...CALLERS, buys: "an item is put once, even if the reply is lost" }, (zk, { path, size }) => {
     const queue = new Queue(zk, path);
     return byCallers(size, () => queue.offer(SMALL));
   }),
@@ -112,7 +112,7 @@ export const QUEUE_ROWS: readonly Row[] = [
   },
   withClient(
     "Queue.take after others took #",
-    { sizes: [10, 2000] },
+    { sizes: [10, 2000], buys: "other takes need no listing" },
     afterOthers((zk, path) => new Queue(zk, path)),
   ),
   withClient(
@@ -120,7 +120,7 @@ export const QUEUE_ROWS: readonly Row[] = [
     { sizes: [10, 2000], alone: NO_PEER },
     afterOthers((zk, path) => new PriorityQueue(zk, path)),
   ),
-  withClient("Queue.peek and size of #", { ...BACKLOG, isLinear: true }, (zk, { path }) => {
+  withClient("Queue.peek and size of #", { ...BACKLOG, isLinear: true, buys: "current answers, without locked items or other znodes" }, (zk, { path }) => {
     const queue = new Queue(zk, path);
     return inTurn(async () => {
       await queue.peek();
@@ -182,6 +182,7 @@ export const QUEUE_ROWS: readonly Row[] = [
     {
       sizes: [10, 10_000],
       isLinear: true,
+      buys: "writes that are applied once, and no removal of an item that a consumer holds",
       async given(stage) {
         await offerAll(stage.size, (items) => new IdQueue(stage.setup, stage.path).offerAll(items, "other"));
       },

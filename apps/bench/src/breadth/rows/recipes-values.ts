@@ -17,6 +17,7 @@ import { type Shape, VALUE, withClient } from "./client.ts";
 import { byClients, CALLERS } from "./recipes-locks.ts";
 
 const NO_PEER = "Curator has no such recipe";
+const GUARDED = "each write is applied once, and never to a znode that was deleted and created again";
 const FORMAT = { format: "int64" } as const;
 const ENTRY = "x".repeat(100);
 /** Recipes guard their first writes to a znode further. */
@@ -39,7 +40,7 @@ export const VALUE_ROWS: readonly Row[] = [
       return () => counter.increment();
     },
   ),
-  withClient("a new Counter and four increments, # callers", CALLERS, (zk, { path, size, fresh }) =>
+  withClient("a new Counter and four increments, # callers", { ...CALLERS, buys: GUARDED }, (zk, { path, size, fresh }) =>
     byCallers(size, () => {
       const counter = new Counter(zk, `${path}/${fresh().slice(-8)}`, FORMAT);
       return times(4, () => counter.increment());
@@ -49,7 +50,7 @@ export const VALUE_ROWS: readonly Row[] = [
     const ids = new IdGenerator(zk, path, { blockSize: size });
     return (repeats) => times(repeats * size, () => ids.next());
   }),
-  withClient("AtomicValue.compareAndSet of # B", VALUE, async (zk, { path, size }) => {
+  withClient("AtomicValue.compareAndSet of # B", { ...VALUE, buys: "a current read, and a write that is applied once" }, async (zk, { path, size }) => {
     const value = new AtomicValue(zk, path);
     const data = Buffer.alloc(size, "v");
     await times(USED_VERSION, () => zk.set(path, "used"));
