@@ -156,7 +156,8 @@ describe("a timeout that ends in any round trip of a call", () => {
   it("of a backlog of offers, exactly those that succeed are applied", () =>
     inVirtualTime(SEED, async ({ client }) => {
       const queue = await after(new Queue(await client(ROUND_TRIP_MS, 0), "/q", text), (each) => each.offer("first"));
-      const offers = [0, 1.5, 1.5].map((trips) => queue.offer("item", { timeoutMs: trips * ROUND_TRIP_MS }));
+      const tooLargeToShare = "item".repeat(5000);
+      const offers = [0, 1.5, 1.5].map((trips) => queue.offer(tooLargeToShare, { timeoutMs: trips * ROUND_TRIP_MS }));
       const results = await Promise.allSettled(offers);
       expect(results.map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
       expect(await queue.size()).toBe(3);

@@ -157,12 +157,12 @@ async function openShells({ peers, data, later }: Opening): Promise<Side[]> {
   const ours: Command = [process.execPath, GC_ON_MAIN_THREAD, ROOKERY_MAIN, "shell"];
   const commands = peers.includes("zookeeper") ? [(await toolsOfZooKeeper()).java("ZooKeeperMain"), ours] : [ours];
   const venue = await openVenue(later, data);
-  return commands.map((command) => sideOf(venue, shellPlayer(command, later), "player"));
+  return commands.map((command) => sideOf(venue, later(shellPlayer(command, later)), "player"));
 }
 
 export function shellPlayer(command: Command, later: Later): Player {
   const shells = later(new Shells(command));
-  return later(new LocalPlayer(shellRows(shells), () => shells.pids()));
+  return new LocalPlayer(shellRows(shells), () => shells.pids());
 }
 
 async function openPrograms({ peers, data, later }: Opening): Promise<Side[]> {
