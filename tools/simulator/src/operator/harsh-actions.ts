@@ -181,6 +181,17 @@ export function* cron(
   return yield* world.command(writesIn(disk, world.checker.expected));
 }
 
+/** A retired machine may have joined production. Its calls would rightly prevent the bootstrap (N1), so it stops. */
+function* bootstrapAgain(world: Machines, voters: readonly Machine[]): Story {
+  for (const { host } of world.inUse("retired")) {
+    if (world.member(host)?.identity?.own === world.checker.clusterId) world.process(host).crash("is stopped");
+  }
+  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
+    for (const { host } of voters) world.member(host)?.identity?.permit();
+    return voters.every(({ host }) => world.votes(host));
+  });
+}
+
 /**
  * All disks are lost. The empty servers are bootstrapped, and cron backs them up before the operator restores. That
  * must yield the lost data, with `--ensemble` if the command asks for it.
@@ -199,10 +210,7 @@ function* loseAllDisks(world: Machines): Story {
     machine.file = world.withLines(machine.file, [...new Set([...voters, machine].map(({ id }) => id))]);
   checker.mayBootstrap = true;
   for (const machine of voters) world.restart(machine);
-  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
-    for (const { host } of voters) world.member(host)?.identity?.permit();
-    return voters.every(({ host }) => world.votes(host));
-  });
+  yield* bootstrapAgain(world, voters);
   yield* world.wait(1500);
   for (const machine of voters) yield* cron(world, machine, true);
   checker.mayBootstrap = false;
@@ -255,10 +263,7 @@ function* startWithoutVolumes(world: Machines): Story {
     machine.file = world.withLines(machine.file, ids);
     world.restart(machine);
   }
-  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
-    for (const { host } of running) world.member(host)?.identity?.permit();
-    return running.every(({ host }) => world.votes(host));
-  });
+  yield* bootstrapAgain(world, running);
   checker.mayBootstrap = false;
   yield* world.wait(1500);
   for (const { host } of running) world.process(host).crash("is stopped");

@@ -234,7 +234,9 @@ function vouchFor(world: Machines, { host, file }: Machine, ids: readonly number
 
 /** Empties the machines of production that belong to the other ensemble, and switches its retired ones off. */
 function discard(world: Machines, remedy: Extract<Remedy, { action: "discard" }>): boolean {
-  const isNamed = ({ host }: Machine) => world.clusterId(host) === remedy.loss.clusterId;
+  // Another remedy may just have restarted the server, and then only its disk tells.
+  const isNamed = ({ host }: Machine) =>
+    (world.clusterId(host) ?? world.process(host).copyDisk().meta?.clusterId) === remedy.loss.clusterId;
   const servers = world.production.filter(isNamed);
   const hadRetired = switchOff(world, isNamed);
   for (const { host } of servers) world.process(host).crash("is stopped");
