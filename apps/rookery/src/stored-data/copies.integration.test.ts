@@ -350,7 +350,10 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
   });
 
   describe("beside one server that runs without a leader", () => {
-    beforeAll(() => start(follower, at("crashed-follower")), 60_000);
+    beforeAll(async () => {
+      await stop(...servers.keys());
+      await start(follower, at("crashed-follower"));
+    }, 60_000);
     check("is cut off", () => at("crashed-follower"), { ...every(/No leader confirm/), ...IN_USE });
     check("has older data", () => at("3"), {
       ...every(/has newer writes.*--without-newer-writes/),
