@@ -133,7 +133,8 @@ function* copyInNamespace(world: Machines): Story {
   yield* restoreOn(world, chance.one(copies), world.process(source.host).copyDisk(), { isClone: true });
   for (const copy of copies) world.restart(copy);
   yield* world.until("L2", "the copy serves", SETTLE_MS, () => copies.every(({ host }) => world.serves(host)));
-  const misled = anyRunning(world);
+  // An empty server has only its lines to go by, and joins the ensemble to which they lead (N3).
+  const [misled = source] = survivorsAmong(world, [anyRunning(world)]);
   const { address, host } = chance.one(copies);
   if (chance.happens(0.5)) world.process(chance.one(copies).host).crash("is stopped");
   misled.names.set(address, host);

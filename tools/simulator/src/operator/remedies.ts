@@ -71,7 +71,8 @@ export function* followRemedies(world: Machines): Story {
       performed(best.filter(isAlignment)) ||
       performed(advice.filter((one) => !isAlignment(one))) ||
       performed(advice.filter(isAlignment)) ||
-      connectRejected(world);
+      connectRejected(world) ||
+      stopTwinsOfServing(world);
     world.counts.remedies += done;
     idleRounds = done > 0 ? 0 : idleRounds + 1;
     const recoveries = advice.flatMap(({ remedy }) => (remedy.action === "recover" ? [remedy] : []));
@@ -108,6 +109,17 @@ function connectRejected(world: Machines): number {
   const others = (leader.membership.ensemble?.members ?? []).map(({ sid, id = sid }) => world.withId(id));
   const rejecting = others.filter(({ file }) => !file.ids.includes(leading.id));
   return rejecting.filter((other) => connect(world, leading, other)).length;
+}
+
+/**
+ * A server that serves clients has no diagnosis. If a member refuses it for a second process with its id, both log
+ * PEER_INCOMPATIBLE, which says to stop one of the two. Returns how many servers had such a twin.
+ */
+function stopTwinsOfServing(world: Machines): number {
+  return world.production.filter((machine) => {
+    const remedy = world.member(machine.host)?.identity?.whyRefused?.remedies[0];
+    return remedy?.action === "stopTwin" && perform(world, machine, remedy);
+  }).length;
 }
 
 /** The end of a log may move while the advice stays the same. */
