@@ -265,12 +265,12 @@ export class Tree {
 
   /**
    * Whether the names must be read from the store, and are too many or too slow for a time slice. In that case
-   * {@link listing} reads them.
+   * {@link listing} reads them. Otherwise they have been fetched for {@link childrenOf}.
    * @param before - How many names have been read in this time slice already.
    */
   isLongList(node: Znode, before = 0): boolean {
     const names = namesToRead(node);
-    return names > 0 && (before + names > LISTED_AT_ONCE_STEPS * this.step || this.listings.isSlow(node));
+    return names > 0 && (before + names > LISTED_AT_ONCE_STEPS * this.step || !this.children.fetchAtOnce(node));
   }
 
   /** The names of all children as of the last step, in the wire's form. Undefined if the znode is gone by then. */

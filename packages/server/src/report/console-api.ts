@@ -162,10 +162,7 @@ export interface ConsoleApi {
   commit?(): Promise<void>;
   /** The heaviest subtrees. One walk over the stored tree finds them, with some znodes per step. */
   heaviest(count: number): Generator<undefined, readonly Weight[]>;
-  /**
-   * The znodes with the most data, whatever is below them. Two walks over the stored tree find them, with some znodes
-   * per step.
-   */
+  /** The znodes with the most data, whatever is below them. It walks as `heaviest` does. */
   largest(count: number): Generator<undefined, readonly Size[]>;
 }
 

@@ -16,6 +16,19 @@ import type { Listings } from "./listings.ts";
  */
 const SHARED_PATH_CHARS_MAX = 128;
 
+/** Collects the keys of a scan. */
+class StoredNames {
+  readonly names = new TextSet();
+  /** The keys that have a hash in place of their name. */
+  readonly hashed: Uint8Array[] = [];
+
+  readonly add = (key: Uint8Array): void => {
+    const name = nameInKey(key);
+    if (name === undefined) this.hashed.push(Uint8Array.from(key));
+    else this.names.add(name);
+  };
+}
+
 export class Children {
   private readonly store: StateReader;
   private readonly cache: ZnodeCache;
@@ -38,14 +51,26 @@ export class Children {
   of(node: Znode): ReadonlySet<string> {
     node.isAdmitted = true;
     if (node.children !== undefined) return node.children;
-    const names = new TextSet();
-    if (node.numChildren === 0) return names;
-    const hashed: Uint8Array[] = [];
-    this.store.scanKeys(TABLE.node, childRange(node.id), (key) => {
-      const name = nameInKey(key);
-      if (name === undefined) hashed.push(Uint8Array.from(key));
-      else names.add(name);
-    });
+    const stored = new StoredNames();
+    if (node.numChildren === 0) return stored.names;
+    this.store.scanKeys(TABLE.node, childRange(node.id), stored.add);
+    return this.complete(node, stored);
+  }
+
+  /**
+   * Reads the names as {@link of} does, so that it finds them in memory if they may be held. Gives up, and returns
+   * false, if that waits for the disk.
+   */
+  fetchAtOnce(node: Znode): boolean {
+    if (node.numChildren > this.heldMax || node.cost === 0) return !this.listings.isSlow(node);
+    const stored = new StoredNames();
+    if (this.listings.isSlow(node, stored.add)) return false;
+    this.complete(node, stored);
+    return true;
+  }
+
+  /** Adds the long names and the changes that the store lacks. */
+  private complete(node: Znode, { names, hashed }: StoredNames): ReadonlySet<string> {
     for (const key of hashed) {
       const value = this.store.get(TABLE.node, key);
       if (value !== undefined) names.add(longNameOf(value));

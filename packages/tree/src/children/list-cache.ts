@@ -7,6 +7,8 @@ export interface CachedList {
   evict(): void;
 }
 
+/** Fewer bytes of names are encoded faster than a cache entry is made. */
+export const CACHED_BYTES_MIN = 512;
 /** What an entry takes besides its names. */
 const ENTRY_BYTES = 400;
 

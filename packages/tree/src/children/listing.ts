@@ -37,18 +37,18 @@ export function namesToRead({ numChildren, children, childChanges, childChangesC
 
 /**
  * Brings the names in a range into the page cache. A long name is in its znode's record.
- * @param wantsMore - Called after each name.
+ * @param wantsMore - Called with the key of each name. Returns false to end the scan.
  */
 export function* fetchingNames(
   scanner: Scanner,
   store: StateReader,
   range: KeyRange,
-  wantsMore = () => true,
+  wantsMore?: (key: Uint8Array) => boolean | void,
 ): Generator<undefined, void> {
   const hashed: Uint8Array[] = [];
   yield* scanner.keys(store, TABLE.node, range, (key) => {
     if (isHashed(key)) hashed.push(Uint8Array.from(key));
-    return wantsMore();
+    return wantsMore?.(key);
   });
   for (const key of hashed) yield* scanner.rows(store, TABLE.node, { from: key, to: keyAfter(key) }, () => {});
 }
@@ -228,6 +228,6 @@ export class Listing {
 }
 
 /** The written bytes in memory of their own. A view would keep the writer's slab, which the cache does not count. */
-function takeExact(out: JuteWriter): Buffer {
+export function takeExact(out: JuteWriter): Buffer {
   return Buffer.from(new Uint8Array(out.take()).buffer);
 }

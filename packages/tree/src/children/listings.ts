@@ -1,7 +1,7 @@
 /**
  * Child lists in their wire form, which all readers of a znode share. A list whose names are in memory is encoded at
  * once, and dropped when a child is created or deleted. A long one is read from the store in steps, and then kept up to
- * date. One {@link ListCache} bounds both kinds.
+ * date. One {@link ListCache} bounds both kinds, and the {@link PageCache}.
  */
 
 import type { JuteWriter } from "@rookery/protocol/client";
@@ -12,12 +12,11 @@ import { Scanner } from "../store/scanner.ts";
 import { childRange } from "../store/schema.ts";
 import { keyOf } from "../text-keys.ts";
 import type { Znode } from "../znode.ts";
-import { type CachedList, ListCache } from "./list-cache.ts";
+import { CACHED_BYTES_MIN, type CachedList, ListCache } from "./list-cache.ts";
 import { fetchingNames, type Listed, Listing, namesToRead } from "./listing.ts";
 import { type PageStart, pageRange } from "./page.ts";
+import { PageCache } from "./page-cache.ts";
 
-/** Fewer bytes of names are encoded faster than a cache entry is made. */
-const CACHED_BYTES_MIN = 512;
 /** What a long list takes to remember a child that was created or deleted, besides the name. */
 const CHANGE_BYTES = 120;
 /**
@@ -47,12 +46,14 @@ export class Listings {
   private readonly encoded = new Map<number, Encoded>();
   /** Has all encoded lists, and the open ones that have no reader. */
   readonly kept: ListCache;
+  readonly pages: PageCache;
   /** Other listeners for created and deleted children, by {@link keyOf} the parent's path. */
   private readonly followers = new Map<string, Set<(name: string) => void>>();
 
   /** @param step - How many names are read per step. */
   constructor(store: StateReader, cache: Pick<ZnodeCache, "find" | "clock">, step: number, bytesMax: number) {
     this.kept = new ListCache(bytesMax);
+    this.pages = new PageCache(this.kept);
     this.store = store;
     this.cache = cache;
     this.step = step;
@@ -133,12 +134,15 @@ export class Listings {
     }
   }
 
-  /** Whether a list of these children would wait for the disk. To find that out takes one step at most. */
-  isSlow(node: Znode): boolean {
+  /**
+   * Whether a list of these children would wait for the disk. To find that out takes one step at most.
+   * @param onKey - Gets the stored keys that this has read, which are all of them unless the list is slow.
+   */
+  isSlow(node: Znode, onKey?: (key: Uint8Array) => void): boolean {
     if (namesToRead(node) === 0) return false;
     const scanner = new Scanner(Number.POSITIVE_INFINITY, this.cache.clock);
     // mutation: slow-list
-    return fetchingNames(scanner, this.store, childRange(node.id)).next().done !== true;
+    return fetchingNames(scanner, this.store, childRange(node.id), onKey).next().done !== true;
   }
 
   /**
@@ -174,6 +178,7 @@ export class Listings {
     if (this.followers.size > 0) {
       for (const changed of this.followers.get(keyOf(parent.path)) ?? []) changed(name);
     }
+    this.pages.note(parent.id, name);
     const encoded = this.encoded.size === 0 ? undefined : this.encoded.get(parent.id);
     // mutation: stale-list
     if (encoded !== undefined) {

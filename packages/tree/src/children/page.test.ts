@@ -1,8 +1,11 @@
 import { CreateFlag, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
-import { encodeNamePage } from "@rookery/protocol/internal";
+import { encodeNamePage, pageOrder } from "@rookery/protocol/internal";
+import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { CONFIG, Listener, Member } from "../../test/member.ts";
 import { answerRead } from "../reads/reads.ts";
+import type { TreeOptions } from "../tree.ts";
+import type { Znode } from "../znode.ts";
 import type { PageStart } from "./page.ts";
 
 /** All pages of a znode's children, from the first on. */
@@ -47,6 +50,88 @@ describe("pages of children", () => {
     if (root === undefined) throw new Error("no root");
     expect(member.tree.pageOf(root, { from: "job-15" }, 2)).toEqual(["job-2", "kite"]);
     expect(member.tree.pageOf(root, { after: "kite" }, 2)).toEqual(["zookeeper"]);
+  });
+});
+
+describe("pages that were read before", () => {
+  const nameOf = (at: number) => `${at % 7 === 0 ? "ü" : "n"}${at}`.padEnd(at === 13 ? 1900 : 70, "-");
+
+  function page(member: Member, after: string, limit: number) {
+    const request = new JuteWriter();
+    request.string("/p");
+    request.bool(false);
+    encodeNamePage(request, { after, limit });
+    const out = new JuteWriter();
+    answerRead(OpCode.getChildren2, new JuteReader(request.take()), out, member.tree, new Listener(), CONFIG);
+    const reply = out.take();
+    const body = new JuteReader(reply);
+    return { names: Array.from({ length: body.int() }, () => body.text()), hasMore: reply.at(-1) === 1 };
+  }
+
+  async function parentOf(count: number, tree: Partial<TreeOptions>) {
+    const member = new Member({ tree });
+    member.createSession(1n);
+    member.do({ op: "create", path: "/p" });
+    const names = Array.from({ length: count }, (_, at) => nameOf(2 * at));
+    for (const name of names) member.do({ op: "create", path: `/p/${name}` });
+    await member.commit();
+    return { member, names: new Set(names) };
+  }
+
+  // kills mutation: stale-page
+  it("show the present children, wherever they begin and whatever has changed or was evicted", async () => {
+    const step = fc.tuple(fc.nat(9), fc.nat(80), fc.integer({ min: 1, max: 16 }));
+    const tree = fc.record({
+      childrenHeldMax: fc.constantFrom(0, 100),
+      replyCacheBytesMax: fc.constantFrom(4000, 1 << 20),
+      step: fc.constantFrom(12, 1000),
+    });
+    await fc.assert(
+      fc.asyncProperty(tree, fc.array(step, { minLength: 100, maxLength: 100 }), async (options, steps) => {
+        const { member, names } = await parentOf(40, options);
+        member.children("/p");
+        for (const [kind, at, limit] of steps) {
+          const name = nameOf(at);
+          const path = `/p/${name}`;
+          if (kind < 2 && names.delete(name)) member.do({ op: "delete", path });
+          else if (kind < 2 && names.add(name)) member.do({ op: "create", path, flags: kind });
+          else if (kind === 2) await member.commit();
+          const after = at % 10 === 0 ? "" : nameOf(at - (kind % 3));
+          const rest = [...names].filter((one) => pageOrder(one) > pageOrder(after));
+          rest.sort((a, b) => (pageOrder(a) < pageOrder(b) ? -1 : 1));
+          expect(page(member, after, limit)).toEqual({ names: rest.slice(0, limit), hasMore: rest.length > limit });
+        }
+      }),
+      { numRuns: 25 },
+    );
+  });
+
+  it("spare the next reader the store, except around a change", async () => {
+    const { member } = await parentOf(200, { childrenHeldMax: 0 });
+    const scans = vi.spyOn(member.engine.state, "scanKeys");
+    const pagesFromStore = (limit: number) => {
+      let count = 0;
+      for (let last = { names: [""], hasMore: true }; last.hasMore; count += Math.sign(scans.mock.calls.length)) {
+        scans.mockClear();
+        last = page(member, last.names.at(-1) as string, limit);
+      }
+      return count;
+    };
+    expect([pagesFromStore(20), pagesFromStore(20), pagesFromStore(33)]).toEqual([10, 0, 0]);
+    member.do({ op: "delete", path: `/p/${nameOf(10)}` });
+    expect(pagesFromStore(20)).toBe(1);
+  });
+});
+
+describe("a list of children that the store has", () => {
+  it("is scanned once", async () => {
+    const member = new Member();
+    for (const path of ["/p", "/p/a", "/p/b"]) member.do({ op: "create", path });
+    await member.commit();
+    const scans = vi.spyOn(member.engine.state, "scanKeys");
+    const node = member.tree.find("/p") as Znode;
+    expect([member.tree.isLongList(node), [...member.tree.childrenOf(node)]]).toEqual([false, ["a", "b"]]);
+    expect(scans).toHaveBeenCalledOnce();
   });
 });
 

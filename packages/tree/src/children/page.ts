@@ -4,7 +4,7 @@
  */
 import { pageOrder } from "@rookery/protocol/internal";
 import type { KeyRange, StateReader } from "@rookery/storage";
-import { childRange, isHashed, keyAfter, nameInKey, nodeKey, TABLE } from "../store/schema.ts";
+import { childRange, keyAfter, nameInKey, nodeKey, TABLE } from "../store/schema.ts";
 import { longNameOf, type Znode } from "../znode.ts";
 
 /** Where a page begins: behind a name, or at the first name that is not before `from`. */
@@ -14,29 +14,37 @@ export type PageStart = { readonly after: string } | { readonly from: string };
 export function pageOf(store: StateReader, node: Znode, start: PageStart, limit: number): string[] {
   if (node.numChildren === 0) return [];
   if (node.children !== undefined) return firstOf(node.children, start, limit);
-  const created: string[] = [];
-  const deleted = new Set<string>();
-  for (const changes of [node.childChangesCommitting, node.childChanges]) {
-    if (changes === undefined) continue;
-    for (const [name, exists] of changes) {
-      if (exists) deleted.delete(name);
-      else deleted.add(name);
-      if (exists) created.push(name);
-    }
-  }
-  const names = new Set<string>();
+  const { childChanges: newer, childChangesCommitting: older } = node;
+  const changes = (newer?.size ?? 0) + (older?.size ?? 0);
+  const hasChanged = (name: string) => changes > 0 && (newer?.get(name) ?? older?.get(name)) !== undefined;
+  const unchanged: string[] = [];
   const hashed: Uint8Array[] = [];
-  store.scanKeys(TABLE.node, pageRange(node, start, limit + deleted.size), (key) => {
-    if (isHashed(key)) hashed.push(Uint8Array.from(key));
-    else names.add(nameInKey(key) as string);
+  store.scanKeys(TABLE.node, pageRange(node, start, limit + changes), (key) => {
+    const name = nameInKey(key);
+    if (name === undefined) hashed.push(Uint8Array.from(key));
+    else if (!hasChanged(name)) unchanged.push(name);
+    return unchanged.length < limit;
   });
+  // The store's order is the page's.
+  if (changes === 0 && hashed.length === 0) return unchanged;
   for (const key of hashed) {
     const value = store.get(TABLE.node, key);
-    if (value !== undefined) names.add(longNameOf(value));
+    const name = value === undefined ? undefined : longNameOf(value);
+    if (name !== undefined && !hasChanged(name)) unchanged.push(name);
   }
-  for (const name of created) names.add(name);
-  for (const name of deleted) names.delete(name);
-  return firstOf(names, start, limit);
+  return firstOf(unchanged.concat(createdBelow(node)), start, limit);
+}
+
+/** The children that the store may lack. */
+function createdBelow({ childChanges: newer, childChangesCommitting: older }: Znode): string[] {
+  const names: string[] = [];
+  for (const [name, exists] of newer ?? []) {
+    if (exists) names.push(name);
+  }
+  for (const [name, exists] of older ?? []) {
+    if (exists && newer?.get(name) === undefined) names.push(name);
+  }
+  return names;
 }
 
 /** The stored keys of a page. */

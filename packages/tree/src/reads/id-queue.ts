@@ -1,16 +1,23 @@
-/** Ids in a binary heap, the least first. */
-export class IdQueue {
+/** Ids in a binary heap, the least first. Each has a value. */
+export class IdQueue<T> {
   private readonly ids: number[] = [];
+  private readonly values: T[] = [];
 
   get least(): number | undefined {
     return this.ids[0];
   }
 
-  push(id: number): void {
-    const { ids } = this;
+  /** The value of {@link least}, which must exist. */
+  get value(): T {
+    return this.values[0] as T;
+  }
+
+  push(id: number, value: T): void {
+    const { ids, values } = this;
     let at = ids.length;
-    for (; at > 0 && id < (ids[(at - 1) >> 1] as number); at = (at - 1) >> 1) ids[at] = ids[(at - 1) >> 1] as number;
+    for (; at > 0 && id < (ids[(at - 1) >> 1] as number); at = (at - 1) >> 1) this.move((at - 1) >> 1, at);
     ids[at] = id;
+    values[at] = value;
   }
 
   dropBelow(bound: number): void {
@@ -18,15 +25,22 @@ export class IdQueue {
   }
 
   private dropLeast(): void {
-    const { ids } = this;
-    const last = ids.pop() as number;
+    const { ids, values } = this;
+    const last = ids.length - 1;
     let at = 0;
-    for (let child = 1; child < ids.length; child = 2 * at + 1) {
-      if (child + 1 < ids.length && (ids[child + 1] as number) < (ids[child] as number)) child++;
-      if (last <= (ids[child] as number)) break;
-      ids[at] = ids[child] as number;
+    for (let child = 1; child < last; child = 2 * at + 1) {
+      if (child + 1 < last && (ids[child + 1] as number) < (ids[child] as number)) child++;
+      if ((ids[last] as number) <= (ids[child] as number)) break;
+      this.move(child, at);
       at = child;
     }
-    if (ids.length > 0) ids[at] = last;
+    this.move(last, at);
+    ids.pop();
+    values.pop();
+  }
+
+  private move(from: number, to: number): void {
+    this.ids[to] = this.ids[from] as number;
+    this.values[to] = this.values[from] as T;
   }
 }

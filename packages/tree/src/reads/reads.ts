@@ -311,11 +311,19 @@ function getChildren(
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
   const page = withStat ? decodeNamePage(input) : undefined;
   if (page !== undefined && page.limit < 1) return ErrorCode.BADARGUMENTS;
-  const fetched = mayWait && page !== undefined ? fetchingPage(tree, node, page).next() : undefined;
-  if (fetched === undefined ? mayWait && takesSteps(tree, node) : fetched.done !== true) return LATER;
+  const cached = page && tree.listings.pages.find(node.id, page.after, Math.min(page.limit, PAGE_NAMES_MAX), PAGE_BYTES_MAX);
+  const fetched = mayWait && page !== undefined && cached === undefined ? fetchingPage(tree, node, page).next() : undefined;
+  if (page === undefined ? mayWait && takesSteps(tree, node) : fetched?.done === false) return LATER;
   if (watch) {
     if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addChild(node.path, reader);
+  }
+  if (cached !== undefined) {
+    out.int(cached.count);
+    for (const names of cached.names) out.raw(names);
+    writeStat(out, node);
+    out.bool(cached.hasMore);
+    return ErrorCode.OK;
   }
   if (page !== undefined) {
     writePage(out, tree, node, { after: page.after, limit: fetched?.value ?? page.limit });
@@ -349,7 +357,11 @@ function limitOf(tree: Tree, node: Znode, page: NamePage): number {
 
 function writePage(out: JuteWriter, tree: Tree, node: Znode, page: NamePage): void {
   const limit = limitOf(tree, node, page);
-  const names = tree.pageOf(node, page, limit + 1);
+  // Each page of a list in memory passes all its names, so a reader that goes on gets many pages from one pass.
+  const readsAhead = page.after !== "" && (node.children?.size ?? 0) > 2 * tree.step;
+  const asked = 1 + (readsAhead ? Math.max(limit, Math.min(tree.step, PAGE_NAMES_MAX)) : limit);
+  const names = tree.pageOf(node, page, asked);
+  tree.listings.pages.keep(node.id, page.after, names, names.length < asked);
   let count = 0;
   for (let bytes = 0; count < limit && count < names.length; count++) {
     bytes += 4 + Buffer.byteLength(names[count] as string);

@@ -7,7 +7,7 @@ import { scanningBelow } from "./subtree-scan.ts";
 
 function count({ engine }: Member, path: string, step = 1000): number {
   let found = 0;
-  endOf(scanningBelow(engine.state, path, new Scanner(step), () => void found++));
+  endOf(scanningBelow(engine.state, path, new Scanner(step), undefined, () => void found++));
   return found;
 }
 
@@ -46,7 +46,7 @@ describe("a scan below a path", () => {
     const scan = vi.spyOn(member.engine.state, "scan");
     const scanner = new Scanner(500);
     let steps = 1;
-    for (const _ of scanningBelow(member.engine.state, "/in", scanner, () => {})) steps++;
+    for (const _ of scanningBelow(member.engine.state, "/in", scanner, undefined, () => {})) steps++;
     // The top's children, and the parents on each side of the gap. The 400 rows fit into one step.
     expect([scan.mock.calls.length, steps]).toEqual([3, 1]);
   });

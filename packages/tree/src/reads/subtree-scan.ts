@@ -12,17 +12,21 @@ import { IdQueue } from "./id-queue.ts";
 /** Reading so many bytes of other subtrees' records takes as long as beginning another scan behind them. */
 const PASSED_BYTES_MAX = 2048;
 
-/** It holds one number for each znode whose children are still to come. */
-export function* scanningBelow(
+/**
+ * It holds an id and a value for each znode whose children are still to come.
+ * @param visit - Gets the value that it has returned for the znode's parent, or `ofTop`.
+ */
+export function* scanningBelow<T>(
   state: StateReader,
   path: string,
   scanner: Scanner,
-  visit: (record: Uint8Array) => void,
+  ofTop: T,
+  visit: (record: Uint8Array, key: Uint8Array, ofParent: T) => T,
 ): Generator<undefined, void> {
   const top = storedIdOf(state, path);
   if (top === undefined) return;
-  const parents = new IdQueue();
-  parents.push(top);
+  const parents = new IdQueue<T>();
+  parents.push(top, ofTop);
   let highest = top;
   for (let first = parents.least; first !== undefined; first = parents.least) {
     const last = highest;
@@ -36,11 +40,11 @@ export function* scanningBelow(
         return passedBytes <= PASSED_BYTES_MAX;
       }
       passedBytes = 0;
-      visit(record);
+      const value = visit(record, key, parents.value);
       if (!hasChildrenIn(record)) return true;
       const id = idIn(record);
       if (id <= parent) throw new Error(`the state holds the id ${id} below the id ${parent}`);
-      parents.push(id);
+      parents.push(id, value);
       highest = Math.max(highest, id);
       return true;
     });

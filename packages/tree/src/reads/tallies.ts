@@ -172,7 +172,7 @@ export class Tallies {
     this.prefixes.add(path);
     let done = false;
     try {
-      yield* scanningBelow(snapshot, path, this.newScanner(), (record) => {
+      yield* scanningBelow(snapshot, path, this.newScanner(), undefined, (record) => {
         tally.count++;
         tally.bytes += dataLengthIn(record);
       });

@@ -153,7 +153,8 @@ export function childRange(parentId: number): { readonly from: Buffer; readonly 
 /** The child's name, if the key holds it. Undefined if the key has a hash; the name then stands in the record. */
 export function nameInKey(key: Uint8Array): string | undefined {
   if (isHashed(key)) return undefined;
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString("utf8", ID_BYTES);
+  const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.length);
+  return bytes.toString("utf8", ID_BYTES);
 }
 
 /** Whether the key of a znode has a hash in place of its name. */

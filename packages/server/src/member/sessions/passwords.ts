@@ -28,7 +28,9 @@ export interface PasswordPorts {
 export class Passwords {
   /** The servers that ran 1.8 when they were last connected. One that is down may come back unchanged. */
   private readonly older = new Set<number>();
-  private readonly aliases = new WeakMap<Session<unknown>, bigint>();
+  /** The aliases that reports have shown, by session id, and the other way round. */
+  private readonly aliases = new Map<bigint, bigint>();
+  private readonly idsByAlias = new Map<bigint, bigint>();
 
   constructor(
     private readonly base: MemberContext,
@@ -80,9 +82,24 @@ export class Passwords {
     // mutation: alias-for-public-password
     if (session.passwordHash !== undefined) return id;
     const alias =
-      this.aliases.get(session) ?? ((id >> 56n) << 56n) | (this.derive("alias", id).readBigUInt64BE() >> 8n);
-    this.aliases.set(session, alias);
+      this.aliases.get(session.id) ?? ((id >> 56n) << 56n) | (this.derive("alias", id).readBigUInt64BE() >> 8n);
+    if (session.state === "gone") return alias;
+    this.aliases.set(session.id, alias);
+    this.idsByAlias.set(alias, session.id);
     return alias;
+  }
+
+  /** The id of the session that a report has shown under this alias. */
+  idOfAlias(alias: bigint): bigint | undefined {
+    return this.idsByAlias.get(BigInt.asUintN(64, alias));
+  }
+
+  /** The session has ended. */
+  forget(id: bigint): void {
+    const alias = this.aliases.size === 0 ? undefined : this.aliases.get(id);
+    if (alias === undefined) return;
+    this.aliases.delete(id);
+    this.idsByAlias.delete(alias);
   }
 
   private derive(purpose: "password" | "alias", id: bigint): Buffer {

@@ -98,8 +98,7 @@ export class SessionTable<Connection> {
 
   /** Finds a session by its id, or by the alias that a report has shown. */
   findPublished(id: bigint): Session<Connection> | undefined {
-    const isShownAs = (session: Session<Connection>) => this.passwords.publishedId(session) === BigInt.asUintN(64, id);
-    return this.sessions.get(BigInt.asIntN(64, id)) ?? [...this.sessions.values()].find(isShownAs);
+    return this.sessions.get(BigInt.asIntN(64, id)) ?? this.sessions.get(this.passwords.idOfAlias(id) ?? 0n);
   }
 
   // ── From creation to end ───────────────────────────────────────────────────────────────────────────────────
@@ -200,6 +199,8 @@ export class SessionTable<Connection> {
     this.leadership?.owners.forget(session);
     mutable(session).state = "gone";
     this.sessions.delete(session.id);
+    // A session that is only reloaded keeps its alias.
+    if (!this.base.tree.sessions.has(session.id)) this.passwords.forget(session.id);
   }
 
   /** Must be called every `checkMs`. */
