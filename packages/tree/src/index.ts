@@ -14,6 +14,7 @@ export {
   type Reader,
   type ReplyParts,
 } from "./reads/reads.ts";
+export type { Tally } from "./reads/tallies.ts";
 export type { Size, Weight } from "./reads/weights.ts";
 export type { TreeSession } from "./session.ts";
 export { fetchInTurns } from "./store/fetching.ts";

@@ -94,7 +94,6 @@ export class Tallies {
   trim(): void {
     for (const [key, { path }] of this.known) {
       if (this.known.size <= TALLIES_MAX + this.holds.size) return;
-      // mutation: held-tally-stays
       if (this.holds.has(key)) continue;
       this.known.delete(key);
       this.prefixes.delete(path);

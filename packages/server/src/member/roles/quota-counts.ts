@@ -29,6 +29,7 @@ export class QuotaCounts {
   /** @param done - `hasFailed` means that commits needed the disk space which the count held. */
   begin(work: Work, paths: readonly string[], done: (hasFailed: boolean) => void): void {
     const { tallies } = this.base.tree;
+    // mutation: held-tally-stays
     for (const path of paths) tallies.hold(path);
     this.held.set(work, [...(this.held.get(work) ?? []), ...paths]);
     function* steps(): Generator<undefined, boolean> {
