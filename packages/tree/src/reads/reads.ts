@@ -311,8 +311,10 @@ function getChildren(
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
   const page = withStat ? decodeNamePage(input) : undefined;
   if (page !== undefined && page.limit < 1) return ErrorCode.BADARGUMENTS;
-  const cached = page && tree.listings.pages.find(node.id, page.after, Math.min(page.limit, PAGE_NAMES_MAX), PAGE_BYTES_MAX);
-  const fetched = mayWait && page !== undefined && cached === undefined ? fetchingPage(tree, node, page).next() : undefined;
+  const cached =
+    page && tree.listings.pages.find(node.id, page.after, Math.min(page.limit, PAGE_NAMES_MAX), PAGE_BYTES_MAX);
+  const fetched =
+    mayWait && page !== undefined && cached === undefined ? fetchingPage(tree, node, page).next() : undefined;
   if (page === undefined ? mayWait && takesSteps(tree, node) : fetched?.done === false) return LATER;
   if (watch) {
     if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
