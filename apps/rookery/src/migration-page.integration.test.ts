@@ -34,8 +34,10 @@ describe("the migration from ZooKeeper", { timeout: 300_000 }, () => {
     await createZnode(source.port, "/orders", "kept");
     expect(at.run("export", on(2, "/var/lib/zookeeper"), "--data-dir=source").code).toBe(0);
     for (const id of ids) {
-      for (const path of ["/etc/zookeeper/conf_example", "/etc/rookery", "/var/lib/zookeeper", "/var/lib/rookery"])
+      const settings = ["/etc/zookeeper/conf_example", "/etc/default", "/etc/rookery"];
+      for (const path of [...settings, "/var/lib/zookeeper", "/var/lib/rookery"]) {
         mkdirSync(on(id, path), { recursive: true });
+      }
       // Debian links the directory, and ZooKeeper writes the real path.
       symlinkSync("conf_example", on(id, "/etc/zookeeper/conf"));
       const dynamic = "/etc/zookeeper/conf_example/zoo.cfg.dynamic.100000000";
@@ -45,6 +47,7 @@ describe("the migration from ZooKeeper", { timeout: 300_000 }, () => {
         "/etc/zookeeper/conf/zoo.cfg": `dataDir=/var/lib/zookeeper\nreconfigEnabled=true\ndynamicConfigFile=${dynamic}\n`,
         "/etc/zookeeper/conf/jaas.conf":
           'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_a="b"; };\n',
+        "/etc/default/zookeeper": "JAVA_OPTS=-Dzookeeper.superUser=ann\n",
         "/etc/zookeeper/conf/java.env":
           "SERVER_JVMFLAGS=-Djava.security.auth.login.config=/etc/zookeeper/conf/jaas.conf\n",
       };
@@ -55,6 +58,7 @@ describe("the migration from ZooKeeper", { timeout: 300_000 }, () => {
       sh(on(id, steps.filter((line) => !isForOthers(line)).join("\n")));
       for (const path of ["/etc/zookeeper", "/var/lib/zookeeper"]) rmSync(on(id, path), { recursive: true });
       sh(on(id, "if grep -r /etc/zookeeper /etc/rookery >&2; then exit 1; fi"));
+      sh(on(id, "rookery serve --config /etc/rookery/zoo.cfg --show-config | grep superUser.*ann"));
     }
     await Promise.all(ids.map((id) => at.start(`--config=${on(id, "/etc/rookery/zoo.cfg")}`)));
     for (const id of ids) {
