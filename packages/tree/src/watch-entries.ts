@@ -50,6 +50,37 @@ export function snapshotOf(entries: Entries): ArrayLike<number> {
   return entries instanceof EntryTable ? entries.slots.slice() : entries;
 }
 
+/**
+ * The ids as they are now, ascending unless they lie far apart. What has neighbouring ids was mostly allocated together,
+ * so a walk in this order takes a third of the time of one in a table's order.
+ */
+export function idsOf(entries: Entries): Int32Array {
+  const all = entries instanceof EntryTable ? entries.slots : snapshotOf(entries);
+  const ids = new Int32Array(sizeOf(entries));
+  let last = 0;
+  for (let at = 0, count = 0; count < ids.length; at++) {
+    if (all[at] === NO_ENTRIES) continue;
+    const id = idOf(all[at] as number);
+    ids[count++] = id;
+    last = Math.max(last, id);
+  }
+  if (ids.length > LIST_MAX && last >> 5 < 4 * ids.length) sortDense(ids, last);
+  return ids;
+}
+
+/** Sorts distinct ids through a bitmap. A comparison sort of a million would take many time slices. */
+function sortDense(ids: Int32Array, last: number): void {
+  const words = new Int32Array((last >> 5) + 1);
+  for (let n = 0; n < ids.length; n++) {
+    const id = ids[n] as number;
+    words[id >> 5] = (words[id >> 5] as number) | (1 << id);
+  }
+  for (let at = 0, count = 0; at < words.length; at++) {
+    for (let word = words[at] as number; word !== 0; word &= word - 1)
+      ids[count++] = 32 * at + 31 - Math.clz32(word & -word);
+  }
+}
+
 /** The modes of an id, or 0 if it has no entry. */
 export function modesIn(entries: Entries, id: number): number {
   if (typeof entries === "number") return idOf(entries) === id ? modesOf(entries) : 0;

@@ -3,6 +3,7 @@
  * however many watchers it has. `watches.ts` knows what the modes mean.
  *
  * **Invariant**: a path and a holder list each other with the same modes, and each exists only while it has an entry.
+ * Only a holder that is leaving also lists paths that it has left, since its whole table goes with the last of them.
  */
 import { keyOf, LargeMap } from "./text-keys.ts";
 import {
@@ -51,6 +52,8 @@ export class Holder<W> {
   id = 0;
   /** By the ids of paths. */
   entries: Entries = NO_ENTRIES;
+  /** How many paths list it. */
+  size = 0;
   /** The holder's part of the index's memory, in bytes. */
   weight = 0;
   /** Its registrations are being removed. */
@@ -89,9 +92,9 @@ export class WatchIndex<W> {
     return this.paths.get(keyOf(path));
   }
 
-  /** The path or holder of an entry. In a snapshot, the id may be free by now, or belong to another. */
-  pathOf(entry: number): WatchedPath | undefined {
-    return entry === NO_ENTRIES ? undefined : this.pathIds.get(idOf(entry));
+  /** An id or an entry from a snapshot may be free by now, or belong to another path or holder. */
+  pathOf(id: number): WatchedPath | undefined {
+    return this.pathIds.get(id);
   }
 
   holderOf(entry: number): Holder<W> | undefined {
@@ -128,23 +131,33 @@ export class WatchIndex<W> {
   /** @param modes - 0 removes the entry, which must exist. */
   set(at: WatchedPath, holder: Holder<W>, modes: number): void {
     const sharers = sizeOf(at.entries);
-    this.bytes -= bytesOf(at.entries) + bytesOf(holder.entries);
-    this.salt = (this.salt + 2) & 0xfffffff;
-    at.entries = withModes(at.entries, holder.id, modes, this.salt);
-    holder.entries = withModes(holder.entries, at.id, modes, this.salt + 1);
-    this.bytes += bytesOf(at.entries) + bytesOf(holder.entries);
-    if (sizeOf(at.entries) !== sharers) this.reshare(at, holder, sharers);
+    at.entries = this.changed(at.entries, holder.id, modes);
+    if (modes !== 0 || !holder.isLeaving) holder.entries = this.changed(holder.entries, at.id, modes);
+    const added = sizeOf(at.entries) - sharers;
+    if (added === 0) return;
+    holder.size += added;
+    this.reshare(at, holder, sharers, sharers + added);
     if (at.entries === NO_ENTRIES) {
       this.paths.delete(keyOf(at.path));
       this.pathIds.delete(at.id);
       this.bytes -= at.bytes;
     }
-    if (holder.entries === NO_ENTRIES) {
-      this.holders.delete(holder.watcher);
-      this.holderIds.delete(holder.id);
-      this.bytes -= HOLDER_BYTES;
-      if (this.heaviest === holder) this.heaviest = undefined;
-    }
+    if (holder.size === 0) this.deleteHolder(holder);
+  }
+
+  private changed(entries: Entries, id: number, modes: number): Entries {
+    this.salt = (this.salt + 1) & 0xfffffff;
+    const before = bytesOf(entries);
+    const after = withModes(entries, id, modes, this.salt);
+    this.bytes += bytesOf(after) - before;
+    return after;
+  }
+
+  private deleteHolder(holder: Holder<W>): void {
+    this.holders.delete(holder.watcher);
+    this.holderIds.delete(holder.id);
+    this.bytes -= HOLDER_BYTES + bytesOf(holder.entries);
+    if (this.heaviest === holder) this.heaviest = undefined;
   }
 
   markLeaving(holder: Holder<W>): void {
@@ -163,12 +176,8 @@ export class WatchIndex<W> {
     return this.heaviest;
   }
 
-  /**
-   * Updates the weights after `holder` was added to a path or removed from it. @param before - How many holders the
-   * path had.
-   */
-  private reshare(at: WatchedPath, holder: Holder<W>, before: number): void {
-    const after = sizeOf(at.entries);
+  /** Updates the weights after `holder` has changed the number of a path's holders from `before` to `after`. */
+  private reshare(at: WatchedPath, holder: Holder<W>, before: number, after: number): void {
     this.weigh(holder, after > before ? shareOf(at, after) : -shareOf(at, before));
     if (before === 0 || after === 0 || Math.max(before, after) > SHARERS_MAX) return;
     const change = shareOf(at, after) - shareOf(at, before);

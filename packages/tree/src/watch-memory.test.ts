@@ -190,3 +190,39 @@ it.each([
   for (const { client } of clients) watches.forget(client);
   expect([watches.count, watches.bytes, watches.summary()]).toEqual([0, 0, { watchers: 0, paths: 0, total: 0 }]);
 });
+
+describe("a watcher that is forgotten in steps", () => {
+  const watchAll = (client: Client, name: string) => {
+    for (let n = 0; n < 5000; n++) client.watch(pathOf(name, n));
+  };
+
+  it.each([
+    ["some", 3000],
+    ["all", 5000],
+  ])("a forgotten watcher takes no watch of a later one with it, when %s of its own fire between steps", (_, fired) => {
+    const watches = new WatchManager();
+    const leaves = new Client("leaves", watches);
+    const later = new Client("later", watches);
+    new Client("stays", watches).watch("/stays");
+    const bytes = watches.bytes;
+    watchAll(leaves, "old");
+    const steps = watches.forgetting(leaves);
+    expect(steps.next().done).toBe(false);
+    for (let n = 0; n < fired; n++) watches.onDataChanged(pathOf("old", n), ACL, 1, n);
+    // The new paths get the ids that the old ones had.
+    watchAll(later, "new");
+    while (steps.next().done !== true);
+    expect(watches.countOf(leaves)).toBe(0);
+    expect(watches.dataPathsOf(later)).toHaveLength(5000);
+    expect(watches.summary()).toEqual({ watchers: 2, paths: 5001, total: 5001 });
+    watches.forget(later);
+    expect(watches.bytes).toBe(bytes);
+  });
+});
+
+it("a watcher's paths are visited in the order in which they were first watched, as their memory lies", () => {
+  const watches = new WatchManager();
+  const client = new Client("a", watches);
+  client.grow(500);
+  expect(watches.dataPathsOf(client)).toEqual(Array.from({ length: 500 }, (_, n) => pathOf("a", n)));
+});

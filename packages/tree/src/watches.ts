@@ -8,7 +8,7 @@
 import { EventType, WatcherType } from "@rookery/protocol/internal";
 import type { AclList } from "./acl.ts";
 import { cutAt, Prefixes } from "./prefixes.ts";
-import { modesOf, snapshotOf } from "./watch-entries.ts";
+import { idsOf, modesOf, NO_ENTRIES, snapshotOf } from "./watch-entries.ts";
 import { type Holder, INDEX_BYTES_MAX, type WatchedPath, WatchIndex } from "./watch-index.ts";
 
 const DATA = 1;
@@ -110,8 +110,8 @@ export class WatchManager {
   /** The paths that have a recursive watch. */
   private readonly recursive = new Prefixes();
   private registrations = 0;
-  /** How many paths have a registration in the data table. */
-  private dataPaths = 0;
+  /** The data table: how many watchers and paths have a registration there, and how many registrations there are. */
+  private readonly data = { watchers: 0, paths: 0, total: 0 };
   /** Numbers the events, so that a watcher gets each once, however many of its watches it concerns. */
   private event = 0;
   private readonly limits: WatchLimits;
@@ -205,7 +205,7 @@ export class WatchManager {
   forgetting(watcher: Watcher): Generator<undefined, void> {
     const holder = this.index.holders.get(watcher);
     if (holder !== undefined) this.index.markLeaving(holder);
-    return this.dropping(watcher);
+    return this.dropping(holder);
   }
 
   resetCounters(): void {
@@ -225,13 +225,7 @@ export class WatchManager {
 
   /** Counts the data table only, as ZooKeeper does in its reports. */
   summary(): { readonly watchers: number; readonly paths: number; readonly total: number } {
-    let watchers = 0;
-    let total = 0;
-    for (const { dataCount } of this.index.holders.values()) {
-      if (dataCount > 0) watchers++;
-      total += dataCount;
-    }
-    return { watchers, paths: this.dataPaths, total };
+    return { ...this.data };
   }
 
   /** The paths of the data table at which a watcher is registered, as many as `limit`. */
@@ -247,8 +241,9 @@ export class WatchManager {
   /** The same paths one by one. Registrations may come and go meanwhile. */
   *eachDataPathOf(watcher: Watcher): IterableIterator<string> {
     const { index } = this;
-    for (const at of this.pathsOf(watcher)) {
-      if ((index.modesOf(at, index.holders.get(watcher)) & DATA_TABLE) !== 0) yield at.path;
+    for (const id of idsOf(index.holders.get(watcher)?.entries ?? NO_ENTRIES)) {
+      const at = index.pathOf(id);
+      if (at !== undefined && (index.modesOf(at, index.holders.get(watcher)) & DATA_TABLE) !== 0) yield at.path;
     }
   }
 
@@ -267,7 +262,7 @@ export class WatchManager {
   }
 
   /** All registrations of the data table, path by path. Some may come and go meanwhile. */
-  *dataWatches(): IterableIterator<[string, IterableIterator<Watcher>]> {
+  *dataWatches(): IterableIterator<[string, readonly Watcher[]]> {
     for (const at of this.index.paths.values()) {
       if (at.dataCount > 0) yield [at.path, this.watchersAt(at, DATA_TABLE)];
     }
@@ -319,11 +314,13 @@ export class WatchManager {
     this.index.set(at, holder, after);
     const data = changeOf(DATA_TABLE, before, after);
     const child = changeOf(CHILD_TABLE, before, after);
+    this.data.watchers += Math.sign(holder.dataCount + data) - Math.sign(holder.dataCount);
+    this.data.paths += Math.sign(at.dataCount + data) - Math.sign(at.dataCount);
+    this.data.total += data;
+    this.registrations += data + child;
     holder.dataCount += data;
     holder.childCount += child;
     holder.countMax = Math.max(holder.countMax, holder.dataCount + holder.childCount);
-    this.registrations += data + child;
-    this.dataPaths += Math.sign(at.dataCount + data) - Math.sign(at.dataCount);
     at.dataCount += data;
     at.childCount += child;
     const recursive = changeOf(RECURSIVE, before, after);
@@ -331,32 +328,29 @@ export class WatchManager {
     if (recursive < 0) this.recursive.delete(at.path);
   }
 
-  private *dropping(watcher: Watcher): Generator<undefined, void> {
-    let left = FORGOTTEN_PER_STEP;
-    for (const at of this.pathsOf(watcher)) {
-      this.drop(at, this.index.holders.get(watcher), ANY);
-      if (--left > 0) continue;
-      left = FORGOTTEN_PER_STEP;
-      yield;
+  private *dropping(holder: Holder<Watcher> | undefined): Generator<undefined, void> {
+    if (holder === undefined) return;
+    const ids = idsOf(holder.entries);
+    for (let from = 0; from < ids.length; from += FORGOTTEN_PER_STEP) {
+      if (from > 0) yield;
+      this.dropAt(ids.subarray(from, from + FORGOTTEN_PER_STEP), holder);
     }
   }
 
-  /** The paths that the watcher has now. If some go meanwhile, others' paths may take their place. */
-  private *pathsOf(watcher: Watcher): IterableIterator<WatchedPath> {
-    const holder = this.index.holders.get(watcher);
-    const entries = holder === undefined ? [] : snapshotOf(holder.entries);
-    for (let n = 0; n < entries.length; n++) {
-      const at = this.index.pathOf(entries[n] as number);
-      if (at !== undefined) yield at;
-    }
+  private dropAt(pathIds: Int32Array, holder: Holder<Watcher>): void {
+    // Events may have fired the holder's last watches, and its id may then belong to another.
+    for (let n = 0; n < pathIds.length && holder.size > 0; n++)
+      this.drop(this.index.pathOf(pathIds[n] as number), holder, ANY);
   }
 
-  private *watchersAt(at: WatchedPath | undefined, modes: number): IterableIterator<Watcher> {
-    const entries = at === undefined ? [] : snapshotOf(at.entries);
+  private watchersAt(at: WatchedPath | undefined, modes: number): readonly Watcher[] {
+    const entries = snapshotOf(at?.entries ?? NO_ENTRIES);
+    const watchers: Watcher[] = [];
     for (let n = 0; n < entries.length; n++) {
-      const holder = this.index.holderOf(entries[n] as number);
-      if (holder !== undefined && (this.index.modesOf(at, holder) & modes) !== 0) yield holder.watcher;
+      const entry = entries[n] as number;
+      if ((modesOf(entry) & modes) !== 0) watchers.push((this.index.holderOf(entry) as Holder<Watcher>).watcher);
     }
+    return watchers;
   }
 
   /**

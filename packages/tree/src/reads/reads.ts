@@ -603,23 +603,23 @@ function* settingWatches(
     if (permits(node.acl, Permission.READ, reader.identities, config, node.path)) reader.notifyNow(type, path);
   };
   for (const path of data) {
-    const node = tree.find(path);
+    const node = tree.read(path);
     if (node === undefined) reader.notifyNow(EventType.NodeDeleted, path);
     else if (node.isNewer(STAT.mzxid, high, low)) notifyIfReadable(EventType.NodeDataChanged, path, node);
-    else tree.watches.addData(path, reader);
+    else tree.watches.addData(node.path, reader);
     if (pace.isStep()) yield;
   }
   for (const path of exist) {
-    const node = tree.find(path);
+    const node = tree.read(path);
     if (node === undefined) tree.watches.addData(path, reader);
     else notifyIfReadable(EventType.NodeCreated, path, node);
     if (pace.isStep()) yield;
   }
   for (const path of child) {
-    const node = tree.find(path);
+    const node = tree.read(path);
     if (node === undefined) reader.notifyNow(EventType.NodeDeleted, path);
     else if (node.isNewer(STAT.pzxid, high, low)) notifyIfReadable(EventType.NodeChildrenChanged, path, node);
-    else tree.watches.addChild(path, reader);
+    else tree.watches.addChild(node.path, reader);
     if (pace.isStep()) yield;
   }
   for (const path of persistent) {
