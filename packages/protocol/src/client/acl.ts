@@ -93,7 +93,7 @@ function parseIpRange(id: string): IpRange | undefined {
   }
   const v6 = text.includes(":");
   const bitsMax = v6 ? 128 : 32;
-  const bits = slash < 0 ? bitsMax : parseDecimal(id.slice(slash + 1), bitsMax);
+  const bits = slash < 0 ? bitsMax : parseDecimal(id, slash + 1, id.length, bitsMax);
   if (bits === undefined) {
     return undefined;
   }
@@ -104,6 +104,8 @@ function parseIpRange(id: string): IpRange | undefined {
   return { bytes, bits };
 }
 
+const DOT = 0x2e;
+const ZERO = 0x30;
 const MAPPED = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
 
 /** Four bytes for IPv4, mapped or not. Sixteen bytes for any other address. */
@@ -116,8 +118,18 @@ function parseAddress(text: string, dottedTail: boolean): readonly number[] | un
 }
 
 function parseV4(text: string): readonly number[] | undefined {
-  const parts = text.split(".").map((part) => parseDecimal(part, 255));
-  return parts.length === 4 && parts.every((part) => part !== undefined) ? parts : undefined;
+  const bytes = [0, 0, 0, 0];
+  for (let n = 0, start = 0; n < bytes.length; n++) {
+    let end = start;
+    while (end < text.length && (text.charCodeAt(end) !== DOT || n === bytes.length - 1)) end++;
+    const byte = parseDecimal(text, start, end, 255);
+    if (byte === undefined) {
+      return undefined;
+    }
+    bytes[n] = byte;
+    start = end + 1;
+  }
+  return bytes;
 }
 
 /** @param dottedTail - Accept `::ffff:1.2.3.4`. Sockets report such addresses, but ZooKeeper refuses them in an ACL. */
@@ -157,11 +169,19 @@ function parseGroups(text: string, dottedTail: boolean): readonly number[] | und
   return bytes;
 }
 
-function parseDecimal(text: string, max: number): number | undefined {
-  if (!/^\d{1,3}$/.test(text)) {
+/** One to three digits. Each request checks every entry of its znode's ACL, so this makes no substring. */
+function parseDecimal(text: string, start: number, end: number, max: number): number | undefined {
+  if (end <= start || end > start + 3) {
     return undefined;
   }
-  const value = Number(text);
+  let value = 0;
+  for (let at = start; at < end; at++) {
+    const digit = text.charCodeAt(at) - ZERO;
+    if (digit < 0 || digit > 9) {
+      return undefined;
+    }
+    value = 10 * value + digit;
+  }
   return value <= max ? value : undefined;
 }
 
