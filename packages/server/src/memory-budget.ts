@@ -14,6 +14,11 @@ const MIB = 2 ** 20;
  * generations.
  */
 const BASE = { processBytes: 160 * MIB, oldBytes: 32 * MIB, youngBytes: 48 * MIB };
+/**
+ * Applied entries stay in memory for followers, and a standalone server has none. Large entries that are dropped early
+ * go with the young generation, which halves the full collections.
+ */
+const STANDALONE_TAIL_BYTES = 2 * MIB;
 /** What an I/O thread takes under load: its heap, its rings and its copies of large replies. */
 const IO_THREAD_BYTES = 64 * MIB;
 /** The minimum of memory that the limits share. A server with less memory than the base may still be killed. */
@@ -91,7 +96,7 @@ export function budgetOf(
       // An operator who sets the cache's size gets all of it, and accepts longer garbage collections.
       ...(given.cacheBytesMax !== undefined && { cacheHeapBytesMax: Number.POSITIVE_INFINITY }),
     },
-    limits: { tailBytes: within(DEFAULT_LIMITS.tailBytes) },
+    limits: { tailBytes: within(given.ensemble === undefined ? STANDALONE_TAIL_BYTES : DEFAULT_LIMITS.tailBytes) },
     replyCacheBytesMax,
     largeFrameBytesMax: MIB * Math.max(2, Math.floor((2 * stage) / MIB)),
     excess:

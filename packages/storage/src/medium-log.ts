@@ -12,10 +12,10 @@ import type { Write } from "./medium.ts";
 /**
  * Limits for the written entries that stay in memory. Entries that are not written yet stay there in any case.
  * Few, since a leader keeps the newest entries itself. Entries that outlive two collections of the young generation
- * made a write take a tenth more CPU time.
+ * made a write take a tenth more CPU time, and large ones are then freed only by a full collection.
  */
 const TAIL_ENTRIES_MAX = 1024;
-const TAIL_BYTES_MAX = 16 * 1024 * 1024;
+const TAIL_BYTES_MAX = 2 * 1024 * 1024;
 /** How many entries of several appends may share one write. A single append is never divided. */
 const BATCH_ENTRIES_MAX = 4096;
 const UNSET = Promise.resolve();
