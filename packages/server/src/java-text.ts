@@ -2,8 +2,17 @@
 
 /** A 64-bit value in hexadecimal, without leading zeros. The two halves may be signed. */
 export function hex64(high: number, low: number): string {
-  return high === 0 ? (low >>> 0).toString(16) : (high >>> 0).toString(16) + (low >>> 0).toString(16).padStart(8, "0");
+  const digits = hex32(high) + hex32(low);
+  return digits.slice(high === 0 ? 8 + Math.min(7, Math.clz32(low) >> 2) : Math.clz32(high) >> 2);
 }
+
+/** `toString(16)` takes several times as long, and a report has such a number in each line. */
+function hex32(value: number): string {
+  const digit = (shift: number) => HEX_DIGITS.charCodeAt((value >>> shift) & 15);
+  return String.fromCharCode(digit(28), digit(24), digit(20), digit(16), digit(12), digit(8), digit(4), digit(0));
+}
+
+const HEX_DIGITS = "0123456789abcdef";
 
 /** Prints a number as Java's Double.toString does. */
 export function javaDouble(value: number): string {

@@ -5,17 +5,21 @@
  */
 import { userInfo } from "node:os";
 import { JuteReader } from "@rookery/protocol/client";
-import type { Transaction } from "@rookery/tree";
+import type { Identity, Transaction } from "@rookery/tree";
 import { shownUser } from "@rookery/tree/internal";
+import { hex64 } from "../java-text.ts";
 import type { Client, Proposal } from "../member/clients/client.ts";
 import type { LongWork } from "../member/scheduling/long-work.ts";
 import type { AuditEvent, AuditLog } from "./event.ts";
-import { type AuditedRequest, decodeAudited } from "./requests.ts";
+import { type AuditedFields, type AuditedRequest, decodeAudited } from "./requests.ts";
 
 /** How many ephemerals of one session are logged in one step. */
 const EPHEMERALS_PER_STEP = 1000;
 
-interface Pending extends AuditedRequest {
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+interface Pending {
+  readonly request: AuditedRequest;
   readonly user: string;
 }
 
@@ -25,6 +29,7 @@ export class Audit {
   private readonly input = new JuteReader();
   /** The requests whose writes are in flight. */
   private readonly pending = new Map<Proposal, Pending>();
+  private readonly users = new WeakMap<readonly Identity[], string>();
 
   constructor(log: AuditLog, longWork: LongWork) {
     this.log = log;
@@ -36,39 +41,47 @@ export class Audit {
     this.input.reset(buffer, start + 8, end);
     const request = decodeAudited(proposal.opcode, this.input);
     if (request === undefined) return;
-    const user = client.identities.map(shownUser).filter((name) => name !== "");
-    this.pending.set(proposal, { ...request, user: [...new Set(user)].join(",") });
+    this.pending.set(proposal, { request, user: this.userOf(client.identities) });
+  }
+
+  private userOf(identities: readonly Identity[]): string {
+    let user = this.users.get(identities);
+    if (user === undefined) {
+      user = [...new Set(identities.map(shownUser))].filter((name) => name !== "").join(",");
+      this.users.set(identities, user);
+    }
+    return user;
   }
 
   /** The write has been applied or has failed. */
   done(proposal: Proposal, { change }: Transaction): void {
-    const request = this.pending.get(proposal);
-    if (request === undefined) return;
+    const pending = this.pending.get(proposal);
+    if (pending === undefined) return;
     this.pending.delete(proposal);
-    const { client, session } = proposal;
-    const { operation, operations = [], user, znode, znodeType, acl } = request;
-    const who = {
-      session: `0x${BigInt.asUintN(64, session?.id ?? 0n).toString(16)}`,
-      user,
-      ip: client?.transport.address,
-    };
-    const writeEvent = (event: Omit<AuditEvent, "user" | "session" | "ip">) =>
-      this.log.write(withoutUndefined({ ...who, ...event }));
+    const { request, user } = pending;
+    const session = `0x${hex64(proposal.session?.high ?? 0, proposal.session?.low ?? 0)}`;
+    const ip = proposal.client?.transport.address;
     const failed = change.type === "failure" || (change.type === "multi" && change.operations.some(isFailure));
+    const write = ({ operation, znodeType, acl }: AuditedFields, znode: string | undefined) => {
+      const event: Writable<AuditEvent> = { session, user, operation, result: failed ? "failure" : "success" };
+      if (ip !== undefined) event.ip = ip;
+      if (znode !== undefined) event.znode = znode;
+      if (znodeType !== undefined) event.znodeType = znodeType;
+      if (acl !== undefined) event.acl = acl;
+      this.log.write(event);
+    };
     if (failed || change.type !== "multi") {
       // A sequential znode is logged under the name that it got.
-      const name = change.type === "create" ? change.path : znode;
-      writeEvent({ operation, znode: name, znodeType, acl, result: failed ? "failure" : "success" } as AuditEvent);
+      write(request, change.type === "create" ? change.path : request.znode);
       return;
     }
     let at = 0;
     for (const made of change.operations) {
-      const { isRecursive, ...one } = operations[at] ?? {};
+      const asked = request.operations?.[at] ?? request;
       // The deletes of a recursive remove end with a check.
-      if (isRecursive !== true || made.type === "check") at++;
+      if (asked.isRecursive !== true || made.type === "check") at++;
       // ZooKeeper, too, logs neither the checks nor the ACL changes of a multi.
-      if ("path" in made && made.type !== "setAcl")
-        writeEvent({ ...one, znode: made.path, result: "success" } as AuditEvent);
+      if ("path" in made && made.type !== "setAcl") write(asked, made.path);
     }
   }
 
@@ -106,11 +119,6 @@ function* rest(length: number, writeEvent: (from: number) => void): Generator<un
 
 function isFailure({ type }: { readonly type: string }): boolean {
   return type === "failure";
-}
-
-/** Leaves out the fields that are undefined. */
-function withoutUndefined(event: { readonly [K in keyof AuditEvent]: AuditEvent[K] | undefined }): AuditEvent {
-  return Object.fromEntries(Object.entries(event).filter(([, value]) => value !== undefined)) as unknown as AuditEvent;
 }
 
 /** The user as whom the server runs. */

@@ -79,6 +79,14 @@ export function auditJson(event: AuditEvent, at: Date): string {
 
 /** For example `2026-12-18 17:10:02,047`. */
 function localTime(at: Date): string {
+  if (at.getTime() !== lastTime.ms) lastTime = { ms: at.getTime(), text: localText(at) };
+  return lastTime.text;
+}
+
+/** A busy server logs many lines in each millisecond. */
+let lastTime = { ms: Number.NaN, text: "" };
+
+function localText(at: Date): string {
   const two = (number: number) => `${number}`.padStart(2, "0");
   const day = `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
   const time = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`;

@@ -66,8 +66,8 @@ function operationIn(opcode: number, input: JuteReader): AuditedFields | undefin
     case OpCode.createContainer:
     case OpCode.createTTL: {
       const znode = input.string() ?? "";
-      input.buffer();
-      aclIn(input);
+      input.skipBuffer();
+      for (let left = input.int(); left > 0; left--) aclCodec.decode(input);
       const znodeType = TYPES[input.int()] ?? "unknown";
       if (opcode === OpCode.createTTL) input.long();
       return { operation: "create", znode, znodeType };
@@ -78,7 +78,7 @@ function operationIn(opcode: number, input: JuteReader): AuditedFields | undefin
       return withVersion(opcode === OpCode.delete ? "delete" : CHECK, input.string() ?? "", input);
     case OpCode.setData: {
       const znode = input.string() ?? "";
-      input.buffer();
+      input.skipBuffer();
       return withVersion("setData", znode, input);
     }
     case OpCode.setACL: {
