@@ -42,22 +42,23 @@ export function publishedIdOf({ sessions }: Member, { session }: Client): bigint
   return session === undefined ? 0n : sessions.passwords.publishedId(session);
 }
 
+/** The same id as the four-letter words print it. */
+export function publishedTextOf({ sessions }: Member, { session }: Client): string {
+  return session === undefined ? "0x0" : `0x${sessions.passwords.publishedHex(session)}`;
+}
+
 function sessionFields(member: Member, client: Client): string {
   const { session } = client;
   if (session === undefined || client.state !== "open") return "";
-  return [
-    `,sid=0x${publishedIdOf(member, client).toString(16)}`,
-    `,lop=${letters(client.stats.lastOpcode)}`,
-    `,est=${client.openedMs}`,
-    `,to=${session.timeoutMs}`,
-    client.stats.lastXid < 0 ? "" : `,lcxid=0x${client.stats.lastXid.toString(16)}`,
-    `,lzxid=0x${hex64(client.stats.lastZxidHigh, client.stats.lastZxidLow)}`,
-    `,lresp=${Math.floor(client.stats.lastResponseMs)}`,
-    `,llat=${Math.floor(client.stats.lastLatencyMs)}`,
-    `,minlat=${Math.floor(client.stats.minLatencyMs)}`,
-    `,avglat=${Math.floor(client.stats.averageLatencyMs)}`,
-    `,maxlat=${Math.floor(client.stats.maxLatencyMs)}`,
-  ].join("");
+  const { stats } = client;
+  const lastXid = stats.lastXid < 0 ? "" : `,lcxid=0x${hex64(0, stats.lastXid)}`;
+  return (
+    `,sid=${publishedTextOf(member, client)},lop=${letters(stats.lastOpcode)},est=${client.openedMs}` +
+    `,to=${session.timeoutMs}${lastXid},lzxid=0x${hex64(stats.lastZxidHigh, stats.lastZxidLow)}` +
+    `,lresp=${Math.floor(stats.lastResponseMs)},llat=${Math.floor(stats.lastLatencyMs)}` +
+    `,minlat=${Math.floor(stats.minLatencyMs)},avglat=${Math.floor(stats.averageLatencyMs)}` +
+    `,maxlat=${Math.floor(stats.maxLatencyMs)}`
+  );
 }
 
 /** An operation as four letters, such as `GETD`. */

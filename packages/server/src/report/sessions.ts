@@ -10,7 +10,7 @@ import { javaDate } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inChunks, type Text } from "./chunks.ts";
-import { addressOf, publishedIdOf } from "./connections.ts";
+import { addressOf, publishedTextOf } from "./connections.ts";
 import type { Report } from "./report.ts";
 
 type Lines = Iterable<string>;
@@ -64,7 +64,7 @@ function hexId({ sessions }: Member, id: bigint): string {
 
 function sessionSets(member: Member, clock: Member["sessions"]["clock"], wallOffsetMs: number): Lines {
   const sets = [...clock.sets()].map(([dueMs, due]) => [dueMs + wallOffsetMs, due] as const);
-  return expirySets(sets, ({ id }) => hexId(member, id));
+  return expirySets(sets, (session) => `0x${member.sessions.passwords.publishedHex(session)}`);
 }
 
 function ephemerals(member: Member): Lines {
@@ -92,7 +92,7 @@ function connectionSets(member: Member, wallOffsetMs: number): Lines {
     else set.push(client);
   }
   return expirySets([...sets], (client) => {
-    return `ip: ${addressOf(client.transport)} sessionId: 0x${publishedIdOf(member, client).toString(16)}`;
+    return `ip: ${addressOf(client.transport)} sessionId: ${publishedTextOf(member, client)}`;
   });
 }
 

@@ -6,7 +6,7 @@ import type { Watcher } from "@rookery/tree";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inChunks, type Text } from "./chunks.ts";
-import { publishedIdOf } from "./connections.ts";
+import { publishedTextOf } from "./connections.ts";
 import type { Report } from "./report.ts";
 
 export function wchs({ member }: Report): string {
@@ -45,5 +45,5 @@ function* clientsByPath(member: Member): Generator<string> {
 
 /** The member registers only its clients as watchers. */
 function sessionOf(member: Member, watcher: Watcher): string {
-  return `0x${publishedIdOf(member, watcher as Client).toString(16)}`;
+  return publishedTextOf(member, watcher as Client);
 }

@@ -15,7 +15,7 @@ import { ConnectionStats } from "./connection-stats.ts";
 import { Dialect } from "./dialect.ts";
 import type { Inbox } from "./inbox.ts";
 import type { Outbox } from "./outbox.ts";
-import { ReplyQueue } from "./reply-queue.ts";
+import type { ReplyQueue } from "./reply-queue.ts";
 
 /** A write in flight. The member that answers the client has one, and so has the leader that proposed the write. */
 export interface Proposal {
@@ -121,7 +121,7 @@ export class Client implements KeeperReader {
   // `Readonly` lets other files read the fields of these parts, and change them only through their methods.
   readonly dialect: Readonly<Dialect> = new Dialect();
   readonly inbox: Readonly<Inbox>;
-  readonly waiting: Readonly<ReplyQueue<Proposal | HeldRequest>> = new ReplyQueue();
+  readonly waiting: Readonly<ReplyQueue<Proposal | HeldRequest>>;
   readonly outbox: Readonly<Outbox>;
   readonly out: JuteWriter;
   readonly vitals: Readonly<Vitals> = new Vitals();
@@ -141,6 +141,7 @@ export class Client implements KeeperReader {
   constructor(
     transport: Transport,
     inbox: Inbox,
+    waiting: ReplyQueue<Proposal | HeldRequest>,
     outbox: Outbox,
     openedMs: number,
     acceptedMs: number,
@@ -151,6 +152,7 @@ export class Client implements KeeperReader {
   ) {
     this.transport = transport;
     this.inbox = inbox;
+    this.waiting = waiting;
     this.outbox = outbox;
     this.out = outbox.out;
     this.openedMs = openedMs;

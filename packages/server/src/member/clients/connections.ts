@@ -15,6 +15,7 @@ import { logFieldsOf, reportRefusal } from "./limit-errors.ts";
 import { Liveness } from "./liveness.ts";
 import { LARGE_REPLY_BYTES, Outbox } from "./outbox.ts";
 import { ReplyMemory } from "./reply-memory.ts";
+import { ReplyQueue } from "./reply-queue.ts";
 import { Wakeups } from "./wakeups.ts";
 
 /** How many watches are removed in one time slice, in units of `bounds.step`. Further ones are removed as long work. */
@@ -45,6 +46,8 @@ export class Connections {
   /** Bytes of all requests in inboxes, and of all that wait behind their client's writes. */
   inboxBytes = 0;
   heldBytes = 0;
+  /** How many dispatched requests are not yet answered, over all clients. */
+  outstanding = 0;
   /** Called for a connection that ends with requests in its inbox. */
   onDiscarded: (requests: number) => void = () => {};
   private readonly unflushed: Client[] = [];
@@ -71,6 +74,7 @@ export class Connections {
     const client = new Client(
       transport,
       new Inbox(this, bounds),
+      new ReplyQueue(this),
       new Outbox(transport, this.memory, this.base.turn),
       runtime.wallMs(),
       runtime.monotonicMs(),
@@ -94,7 +98,7 @@ export class Connections {
     if (inbox.length > 0) this.onDiscarded(inbox.length);
     inbox.clear();
     inbox.moveTo(undefined)?.delete(client);
-    client.waiting.clear();
+    client.waiting.close();
     // Not a negation, for the reason in `Inbox.clear`.
     this.held(client, 0 - client.waiting.heldBytes);
     this.memory.dispatched.delete(client);
@@ -293,13 +297,6 @@ export class Connections {
     client.waiting.countReserved(bytes);
     this.memory.reservedBytes += bytes;
     if (!isReserved) this.memory.wakeIfRelieved();
-  }
-
-  /** How many dispatched requests are not yet answered, over all clients. */
-  get outstanding(): number {
-    let count = 0;
-    for (const client of this.clients) count += client.waiting.length;
-    return count;
   }
 
   // ── Clients that do not read ───────────────────────────────────────────────────────────────────────────────

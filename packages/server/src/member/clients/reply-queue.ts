@@ -18,6 +18,9 @@ export class ReplyQueue<Item> {
   writeBytes = 0;
   private readonly items = new Fifo<Item>();
 
+  /** @param total - Counts the requests of all open connections. */
+  constructor(private total: { outstanding: number }) {}
+
   /** Whether the connection waits for work that can take as long as a scan of the tree. */
   get isLong(): boolean {
     return this.longRead !== undefined || this.endsWithCount;
@@ -37,18 +40,25 @@ export class ReplyQueue<Item> {
 
   push(item: Item): void {
     this.items.push(item);
+    this.total.outstanding++;
   }
 
   unshift(item: Item): void {
     this.items.unshift(item);
+    this.total.outstanding++;
   }
 
   shift(): Item | undefined {
     if (this.items.length === 1) this.endsWithCount = false;
-    return this.items.shift();
+    const item = this.items.shift();
+    if (item !== undefined) this.total.outstanding--;
+    return item;
   }
 
-  clear(): void {
+  /** The connection has ended. Whatever is queued later does not count. */
+  close(): void {
+    this.total.outstanding -= this.items.length;
+    this.total = { outstanding: 0 };
     this.items.clear();
     this.endsWithCount = false;
   }
@@ -71,7 +81,7 @@ export class ReplyQueue<Item> {
 
   pushWrite(write: Item, bytes: number, mayCount: boolean): void {
     this.endsWithCount = mayCount;
-    this.items.push(write);
+    this.push(write);
     this.writeBytes = bytes;
   }
 

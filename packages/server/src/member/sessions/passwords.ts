@@ -12,6 +12,7 @@
 import { createHmac, hash, timingSafeEqual } from "node:crypto";
 import { sessionPassword } from "@rookery/protocol/internal";
 import { PEER_PROTO } from "@rookery/protocol/internal/peer";
+import { hex64 } from "../../java-text.ts";
 import type { MemberContext } from "../context.ts";
 import type { Session } from "./session.ts";
 
@@ -77,17 +78,26 @@ export class Passwords {
    */
   publishedId(session: Session<unknown>): bigint {
     const id = BigInt.asUintN(64, session.id);
-    // mutation: alias-for-public-password
-    if (session.passwordHash !== undefined) return id;
+    if (!hasAlias(session)) return id;
     const alias =
       this.aliases.get(session) ?? ((id >> 56n) << 56n) | (this.derive("alias", id).readBigUInt64BE() >> 8n);
     this.aliases.set(session, alias);
     return alias;
   }
 
+  /** The same id in hexadecimal. Most sessions need no bigint for it. */
+  publishedHex(session: Session<unknown>): string {
+    return hasAlias(session) ? this.publishedId(session).toString(16) : hex64(session.high, session.low);
+  }
+
   private derive(purpose: "password" | "alias", id: bigint): Buffer {
     return createHmac("sha256", this.ports.secret).update(`${purpose} ${id}`).digest().subarray(0, PASSWORD_BYTES);
   }
+}
+
+function hasAlias({ passwordHash }: Session<unknown>): boolean {
+  // mutation: alias-for-public-password
+  return passwordHash === undefined;
 }
 
 export function isPasswordOf({ id, passwordHash }: Session<unknown>, password: Uint8Array): boolean {
