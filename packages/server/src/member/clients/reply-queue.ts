@@ -7,6 +7,8 @@ import { Fifo } from "@rookery/protocol/internal";
 export class ReplyQueue<Item> {
   /** The steps of the first request, while that is a read which is answered over several turns. */
   longRead: Iterator<undefined, unknown> | undefined = undefined;
+  /** The last request is a write for which the leader may count a subtree. */
+  endsWithCount = false;
   /** The first request could be answered, but waits for the client to read, or for memory. */
   isParked = false;
   /** The bytes of the reads' frames, and the memory that is reserved for their replies. */
@@ -15,6 +17,14 @@ export class ReplyQueue<Item> {
   /** The length of the connection's last write. */
   writeBytes = 0;
   private readonly items = new Fifo<Item>();
+
+  /** @param total - Counts the requests of all open connections. */
+  constructor(private total: { outstanding: number }) {}
+
+  /** Whether the connection waits for work that can take as long as a scan of the tree. */
+  get isLong(): boolean {
+    return this.longRead !== undefined || this.endsWithCount;
+  }
 
   get length(): number {
     return this.items.length;
@@ -30,18 +40,27 @@ export class ReplyQueue<Item> {
 
   push(item: Item): void {
     this.items.push(item);
+    this.total.outstanding++;
   }
 
   unshift(item: Item): void {
     this.items.unshift(item);
+    this.total.outstanding++;
   }
 
   shift(): Item | undefined {
-    return this.items.shift();
+    if (this.items.length === 1) this.endsWithCount = false;
+    const item = this.items.shift();
+    if (item !== undefined) this.total.outstanding--;
+    return item;
   }
 
-  clear(): void {
+  /** The connection has ended. Whatever is queued later does not count. */
+  close(): void {
+    this.total.outstanding -= this.items.length;
+    this.total = { outstanding: 0 };
     this.items.clear();
+    this.endsWithCount = false;
   }
 
   setLongRead(steps: Iterator<undefined, unknown> | undefined): void {
@@ -60,8 +79,9 @@ export class ReplyQueue<Item> {
     this.reservedBytes += bytes;
   }
 
-  pushWrite(write: Item, bytes: number): void {
-    this.items.push(write);
+  pushWrite(write: Item, bytes: number, mayCount: boolean): void {
+    this.endsWithCount = mayCount;
+    this.push(write);
     this.writeBytes = bytes;
   }
 

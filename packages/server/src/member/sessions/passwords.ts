@@ -12,6 +12,7 @@
 import { createHmac, hash, timingSafeEqual } from "node:crypto";
 import { sessionPassword } from "@rookery/protocol/internal";
 import { PEER_PROTO } from "@rookery/protocol/internal/peer";
+import { hex64 } from "../../java-text.ts";
 import type { MemberContext } from "../context.ts";
 import type { Session } from "./session.ts";
 
@@ -28,7 +29,9 @@ export interface PasswordPorts {
 export class Passwords {
   /** The servers that ran 1.8 when they were last connected. One that is down may come back unchanged. */
   private readonly older = new Set<number>();
-  private readonly aliases = new WeakMap<Session<unknown>, bigint>();
+  /** The aliases that reports have shown, by session id, and the other way round. */
+  private readonly aliases = new Map<bigint, bigint>();
+  private readonly idsByAlias = new Map<bigint, bigint>();
 
   constructor(
     private readonly base: MemberContext,
@@ -77,17 +80,41 @@ export class Passwords {
    */
   publishedId(session: Session<unknown>): bigint {
     const id = BigInt.asUintN(64, session.id);
-    // mutation: alias-for-public-password
-    if (session.passwordHash !== undefined) return id;
+    if (!hasAlias(session)) return id;
     const alias =
-      this.aliases.get(session) ?? ((id >> 56n) << 56n) | (this.derive("alias", id).readBigUInt64BE() >> 8n);
-    this.aliases.set(session, alias);
+      this.aliases.get(session.id) ?? ((id >> 56n) << 56n) | (this.derive("alias", id).readBigUInt64BE() >> 8n);
+    if (session.state === "gone") return alias;
+    this.aliases.set(session.id, alias);
+    this.idsByAlias.set(alias, session.id);
     return alias;
+  }
+
+  /** The id of the session that a report has shown under this alias. */
+  idOfAlias(alias: bigint): bigint | undefined {
+    return this.idsByAlias.get(BigInt.asUintN(64, alias));
+  }
+
+  /** The session has ended. */
+  forget(id: bigint): void {
+    const alias = this.aliases.size === 0 ? undefined : this.aliases.get(id);
+    if (alias === undefined) return;
+    this.aliases.delete(id);
+    this.idsByAlias.delete(alias);
+  }
+
+  /** The same id in hexadecimal. Most sessions need no bigint for it. */
+  publishedHex(session: Session<unknown>): string {
+    return hasAlias(session) ? this.publishedId(session).toString(16) : hex64(session.high, session.low);
   }
 
   private derive(purpose: "password" | "alias", id: bigint): Buffer {
     return createHmac("sha256", this.ports.secret).update(`${purpose} ${id}`).digest().subarray(0, PASSWORD_BYTES);
   }
+}
+
+function hasAlias({ passwordHash }: Session<unknown>): boolean {
+  // mutation: alias-for-public-password
+  return passwordHash === undefined;
 }
 
 export function isPasswordOf({ id, passwordHash }: Session<unknown>, password: Uint8Array): boolean {
