@@ -133,7 +133,8 @@ function* copyInNamespace(world: Machines): Story {
   yield* restoreOn(world, chance.one(copies), world.process(source.host).copyDisk(), { isClone: true });
   for (const copy of copies) world.restart(copy);
   yield* world.until("L2", "the copy serves", SETTLE_MS, () => copies.every(({ host }) => world.serves(host)));
-  const misled = anyRunning(world);
+  // An empty server has only its lines to go by, and joins the ensemble to which they lead (N3).
+  const [misled = source] = survivorsAmong(world, [anyRunning(world)]);
   const { address, host } = chance.one(copies);
   if (chance.happens(0.5)) world.process(chance.one(copies).host).crash("is stopped");
   misled.names.set(address, host);
@@ -181,6 +182,17 @@ export function* cron(
   return yield* world.command(writesIn(disk, world.checker.expected));
 }
 
+/** A retired machine may have joined production. Its calls would rightly prevent the bootstrap (N1), so it stops. */
+function* bootstrapAgain(world: Machines, voters: readonly Machine[]): Story {
+  for (const { host } of world.inUse("retired")) {
+    if (world.member(host)?.identity?.own === world.checker.clusterId) world.process(host).crash("is stopped");
+  }
+  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
+    for (const { host } of voters) world.member(host)?.identity?.permit();
+    return voters.every(({ host }) => world.votes(host));
+  });
+}
+
 /**
  * All disks are lost. The empty servers are bootstrapped, and cron backs them up before the operator restores. That
  * must yield the lost data, with `--ensemble` if the command asks for it.
@@ -199,10 +211,7 @@ function* loseAllDisks(world: Machines): Story {
     machine.file = world.withLines(machine.file, [...new Set([...voters, machine].map(({ id }) => id))]);
   checker.mayBootstrap = true;
   for (const machine of voters) world.restart(machine);
-  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
-    for (const { host } of voters) world.member(host)?.identity?.permit();
-    return voters.every(({ host }) => world.votes(host));
-  });
+  yield* bootstrapAgain(world, voters);
   yield* world.wait(1500);
   for (const machine of voters) yield* cron(world, machine, true);
   checker.mayBootstrap = false;
@@ -255,10 +264,7 @@ function* startWithoutVolumes(world: Machines): Story {
     machine.file = world.withLines(machine.file, ids);
     world.restart(machine);
   }
-  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
-    for (const { host } of running) world.member(host)?.identity?.permit();
-    return running.every(({ host }) => world.votes(host));
-  });
+  yield* bootstrapAgain(world, running);
   checker.mayBootstrap = false;
   yield* world.wait(1500);
   for (const { host } of running) world.process(host).crash("is stopped");

@@ -71,7 +71,8 @@ export function* followRemedies(world: Machines): Story {
       performed(best.filter(isAlignment)) ||
       performed(advice.filter((one) => !isAlignment(one))) ||
       performed(advice.filter(isAlignment)) ||
-      connectRejected(world);
+      connectRejected(world) ||
+      stopTwinsOfServing(world);
     world.counts.remedies += done;
     idleRounds = done > 0 ? 0 : idleRounds + 1;
     const recoveries = advice.flatMap(({ remedy }) => (remedy.action === "recover" ? [remedy] : []));
@@ -108,6 +109,17 @@ function connectRejected(world: Machines): number {
   const others = (leader.membership.ensemble?.members ?? []).map(({ sid, id = sid }) => world.withId(id));
   const rejecting = others.filter(({ file }) => !file.ids.includes(leading.id));
   return rejecting.filter((other) => connect(world, leading, other)).length;
+}
+
+/**
+ * A server that serves clients has no diagnosis. If a member refuses it for a second process with its id, both log
+ * PEER_INCOMPATIBLE, which says to stop one of the two. Returns how many servers had such a twin.
+ */
+function stopTwinsOfServing(world: Machines): number {
+  return world.production.filter((machine) => {
+    const remedy = world.member(machine.host)?.identity?.whyRefused?.remedies[0];
+    return remedy?.action === "stopTwin" && perform(world, machine, remedy);
+  }).length;
 }
 
 /** The end of a log may move while the advice stays the same. */
@@ -234,7 +246,9 @@ function vouchFor(world: Machines, { host, file }: Machine, ids: readonly number
 
 /** Empties the machines of production that belong to the other ensemble, and switches its retired ones off. */
 function discard(world: Machines, remedy: Extract<Remedy, { action: "discard" }>): boolean {
-  const isNamed = ({ host }: Machine) => world.clusterId(host) === remedy.loss.clusterId;
+  // Another remedy may just have restarted the server, and then only its disk tells.
+  const isNamed = ({ host }: Machine) =>
+    (world.clusterId(host) ?? world.process(host).copyDisk().meta?.clusterId) === remedy.loss.clusterId;
   const servers = world.production.filter(isNamed);
   const hadRetired = switchOff(world, isNamed);
   for (const { host } of servers) world.process(host).crash("is stopped");
