@@ -153,6 +153,8 @@ export class World {
       },
       destroy: () => close(),
       end: () => close(),
+      cork: () => {},
+      uncork: () => {},
       resume: () => {},
       unref: () => {},
     });

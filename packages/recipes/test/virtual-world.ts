@@ -243,6 +243,8 @@ function dial(member: Member, clock: Clock, port: number, link: LinkState): Even
     },
     end: closeServer,
     destroy: closeServer,
+    cork() {},
+    uncork() {},
     resume() {},
     ref() {},
     unref() {},

@@ -8,7 +8,16 @@ import { progress } from "../report/progress.ts";
 import { layOut } from "../report/table.ts";
 import { describeMachine, machine } from "../system/machine.ts";
 import { countRow, type Effort, type Side, timeRow, withGiven } from "./measure.ts";
-import { CPU_UNIT, cellsOf, figuresOfOutcome, GROWTH_MAX, growthOf, HEADING, type Outcome, ratioOf } from "./outcome.ts";
+import {
+  CPU_UNIT,
+  cellsOf,
+  figuresOfOutcome,
+  GROWTH_MAX,
+  growthOf,
+  HEADING,
+  type Outcome,
+  ratioOf,
+} from "./outcome.ts";
 import { PARTS, type Part } from "./parts.ts";
 import type { Counts } from "./relay.ts";
 import { type Closable, nameAt, type Row } from "./row.ts";

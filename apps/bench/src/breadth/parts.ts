@@ -49,16 +49,26 @@ const CALLS = ["set, # in flight", "get of # B"];
 export const PARTS = {
   server: {
     peer: "ZooKeeper",
- rows: SERVER_ROWS, open: openServers },
+    rows: SERVER_ROWS,
+    open: openServers,
+  },
   secure: {
     peer: "ZooKeeper",
- rows: secureRows({ port: 0, context: createSecureContext }), open: openSecureServers },
+    rows: secureRows({ port: 0, context: createSecureContext }),
+    open: openSecureServers,
+  },
   client: {
     peer: "Java client",
- rows: CLIENT_ROWS, warmUp: CALLS, open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()) },
+    rows: CLIENT_ROWS,
+    warmUp: CALLS,
+    open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()),
+  },
   npm: {
     peer: "node-zookeeper-client",
- rows: SHARED_ROWS, warmUp: CALLS, open: (opening) => openWorkers(opening, npmWorker, nodeWorker()) },
+    rows: SHARED_ROWS,
+    warmUp: CALLS,
+    open: (opening) => openWorkers(opening, npmWorker, nodeWorker()),
+  },
   "drop-in": {
     peer: "node-zookeeper-client",
 
@@ -71,13 +81,20 @@ export const PARTS = {
 
     rows: RECIPE_ROWS,
     warmUp: ["Mutex, # callers of one client", "Queue.take from a backlog of #", "TreeCache loads #"],
-    open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()) },
+    open: (opening) => openWorkers(opening, curatorWorker, nodeWorker()),
+  },
   shell: {
     peer: "zkCli",
- rows: shellRows({ async run() {} }), warmUp: ["create and delete of # B", "ls -R of #"], open: openShells },
+    rows: shellRows({ async run() {} }),
+    warmUp: ["create and delete of # B", "ls -R of #"],
+    open: openShells,
+  },
   programs: {
     peer: "ZooKeeper's tools",
- rows: programRows({ server: () => [""] }), isCold: true, open: openPrograms },
+    rows: programRows({ server: () => [""] }),
+    isCold: true,
+    open: openPrograms,
+  },
 } as const satisfies Readonly<Record<string, Part>>;
 
 async function openServers({ peers, data, steady, later }: Opening): Promise<Side[]> {
@@ -141,7 +158,12 @@ async function openWorkers(
 }
 
 function nodeWorker(...library: readonly string[]): Command {
-  return [process.execPath, GC_ON_MAIN_THREAD, fileURLToPath(new URL("breadth-worker.js", import.meta.url)), ...library];
+  return [
+    process.execPath,
+    GC_ON_MAIN_THREAD,
+    fileURLToPath(new URL("breadth-worker.js", import.meta.url)),
+    ...library,
+  ];
 }
 
 async function npmWorker(): Promise<Command> {

@@ -50,7 +50,8 @@ export async function openVenue(later: Later, data: string | undefined, options:
 export function sideOf(venue: Venue, player: Player, whose: "server" | "player" | "children"): Side {
   const server = [venue.server.process.pid];
   const measured = () => ({ server, player: player.pids(), children: [] })[whose];
-  const measuredMs = whose === "children" ? endedChildrenMs : meterOf(measured, whose === "player" ? PLAYER_COMPILERS : JVM_COMPILERS);
+  const measuredMs =
+    whose === "children" ? endedChildrenMs : meterOf(measured, whose === "player" ? PLAYER_COMPILERS : JVM_COMPILERS);
   const othersMs = meterOf(() => (whose === "player" ? server : []));
   return { ...venue, player, measured, measuredMs, othersMs };
 }
@@ -58,7 +59,8 @@ export function sideOf(venue: Venue, player: Player, whose: "server" | "player" 
 /** Without the threads that only compile, whose work would end if a row ran for longer. */
 function meterOf(pids: () => readonly number[], compilers = JVM_COMPILERS): () => number {
   const usage = new Usage(pids);
-  return () => [...usage.sample().values()].reduce((ms, { name, runMs }) => (compilers.test(name) ? ms : ms + runMs), 0);
+  return () =>
+    [...usage.sample().values()].reduce((ms, { name, runMs }) => (compilers.test(name) ? ms : ms + runMs), 0);
 }
 
 /** Sends common requests until the server has little left to compile, or has used so many seconds of CPU time. */

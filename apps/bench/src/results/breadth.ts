@@ -23,8 +23,12 @@ export function breadthTables(figures: readonly Figure[]): string {
     .filter(({ unit, values: [growth = 0] }) => unit === GROWTH_UNIT && growth > GROWTH_MAX)
     .map(({ name, values: [growth = 0] }) => [name, growth.toFixed(1)]);
   return [
-    markdownTable([["Part", "Peer", "Rows with a peer", "Median ratio", "At most 0.5", `Above ${RATIO_MAX}`], ...parts], 2),
-    behind.length > 0 && markdownTable([[`Rows above ${RATIO_MAX}`, "What the difference buys", "Ratio"], ...behind], 2),
+    markdownTable(
+      [["Part", "Peer", "Rows with a peer", "Median ratio", "At most 0.5", `Above ${RATIO_MAX}`], ...parts],
+      2,
+    ),
+    behind.length > 0 &&
+      markdownTable([[`Rows above ${RATIO_MAX}`, "What the difference buys", "Ratio"], ...behind], 2),
     growing.length > 0
       ? markdownTable([["Rows whose cost grows faster than their work", "Factor"], ...growing])
       : `No row's cost has grown over ${GROWTH_MAX} times as fast as its work.`,
@@ -35,6 +39,8 @@ export function breadthTables(figures: readonly Figure[]): string {
 
 function buysOf(name: string): string | undefined {
   return Object.entries<Part>(PARTS)
-    .flatMap(([part, { rows }]) => rows.filter((row) => row.sizes.some((size) => `${part}: ${nameAt(row, size)}` === name)))
+    .flatMap(([part, { rows }]) =>
+      rows.filter((row) => row.sizes.some((size) => `${part}: ${nameAt(row, size)}` === name)),
+    )
     .at(0)?.buys;
 }

@@ -89,10 +89,14 @@ const JOBS: Shape = {
 };
 
 export const QUEUE_ROWS: readonly Row[] = [
-  withClient("Queue.offer, # callers", { ...CALLERS, buys: "an item is put once, even if the reply is lost" }, (zk, { path, size }) => {
-    const queue = new Queue(zk, path);
-    return byCallers(size, () => queue.offer(SMALL));
-  }),
+  withClient(
+    "Queue.offer, # callers",
+    { ...CALLERS, buys: "an item is put once, even if the reply is lost" },
+    (zk, { path, size }) => {
+      const queue = new Queue(zk, path);
+      return byCallers(size, () => queue.offer(SMALL));
+    },
+  ),
   withClient("Queue.take from a backlog of #", BACKLOG, (zk, { setup, path }) => {
     const queue = new Queue(zk, path);
     return { before: (repeats) => addItems(setup, path, repeats), run: inTurn(() => queue.take()) };
@@ -120,13 +124,17 @@ export const QUEUE_ROWS: readonly Row[] = [
     { sizes: [10, 2000], alone: NO_PEER },
     afterOthers((zk, path) => new PriorityQueue(zk, path)),
   ),
-  withClient("Queue.peek and size of #", { ...BACKLOG, isLinear: true, buys: "current answers, without locked items or other znodes" }, (zk, { path }) => {
-    const queue = new Queue(zk, path);
-    return inTurn(async () => {
-      await queue.peek();
-      await queue.size();
-    });
-  }),
+  withClient(
+    "Queue.peek and size of #",
+    { ...BACKLOG, isLinear: true, buys: "current answers, without locked items or other znodes" },
+    (zk, { path }) => {
+      const queue = new Queue(zk, path);
+      return inTurn(async () => {
+        await queue.peek();
+        await queue.size();
+      });
+    },
+  ),
   withClient(
     "Queue.offer and take at a bound of #",
     { ...BACKLOG, isLinear: true, alone: NO_PEER },

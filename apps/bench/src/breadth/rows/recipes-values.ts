@@ -40,23 +40,30 @@ export const VALUE_ROWS: readonly Row[] = [
       return () => counter.increment();
     },
   ),
-  withClient("a new Counter and four increments, # callers", { ...CALLERS, buys: GUARDED }, (zk, { path, size, fresh }) =>
-    byCallers(size, () => {
-      const counter = new Counter(zk, `${path}/${fresh().slice(-8)}`, FORMAT);
-      return times(4, () => counter.increment());
-    }),
+  withClient(
+    "a new Counter and four increments, # callers",
+    { ...CALLERS, buys: GUARDED },
+    (zk, { path, size, fresh }) =>
+      byCallers(size, () => {
+        const counter = new Counter(zk, `${path}/${fresh().slice(-8)}`, FORMAT);
+        return times(4, () => counter.increment());
+      }),
   ),
   withClient("IdGenerator, for each id of a block of #", { sizes: [1, 1000], given: USED }, (zk, { path, size }) => {
     const ids = new IdGenerator(zk, path, { blockSize: size });
     return (repeats) => times(repeats * size, () => ids.next());
   }),
-  withClient("AtomicValue.compareAndSet of # B", { ...VALUE, buys: "a current read, and a write that is applied once" }, async (zk, { path, size }) => {
-    const value = new AtomicValue(zk, path);
-    const data = Buffer.alloc(size, "v");
-    await times(USED_VERSION, () => zk.set(path, "used"));
-    await zk.set(path, data);
-    return inTurn(() => value.compareAndSet(data, data));
-  }),
+  withClient(
+    "AtomicValue.compareAndSet of # B",
+    { ...VALUE, buys: "a current read, and a write that is applied once" },
+    async (zk, { path, size }) => {
+      const value = new AtomicValue(zk, path);
+      const data = Buffer.alloc(size, "v");
+      await times(USED_VERSION, () => zk.set(path, "used"));
+      await zk.set(path, data);
+      return inTurn(() => value.compareAndSet(data, data));
+    },
+  ),
   withClient("SharedValue.set of # B", VALUE, async (zk, { path, size, later }) => {
     const data = Buffer.alloc(size, "v");
     const value = await later(new SharedValue(zk, path, { initial: data, codec: bytesCodec })).start();
