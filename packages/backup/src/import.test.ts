@@ -1,7 +1,8 @@
+import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { applyTransaction, Tree } from "@rookery/tree";
 import { unconfirmedRootIn } from "@rookery/tree/internal";
-import { contentsOfZooKeeper, readSnapshot, readZooKeeper, writeTree, type ZkTree } from "@rookery/zookeeper-files";
+import { contentsOfZooKeeper, readSnapshot, readZooKeeper, writeTree, ZkTree } from "@rookery/zookeeper-files";
 import {
   contentsOfState,
   digestBehind,
@@ -180,4 +181,36 @@ it("a reader of a state's znodes that is slow lets the event loop continue, and 
   }
   snapshot.close();
   expect(readAhead).toHaveBeenCalled();
+});
+
+it("an import gives znodes and ACLs the ids that earlier releases give them, so that the copies of a takeover agree", async () => {
+  const tree = new ZkTree();
+  const paths = [
+    "/b",
+    "/a",
+    "/a-",
+    "/é",
+    `/${"y".repeat(1801)}`,
+    `/${"x".repeat(1801)}`,
+    "/b/a",
+    "/a/b",
+    "/a-/a",
+    "/a/b/c",
+  ];
+  for (const [at, path] of paths.entries()) {
+    const node = new ZkTree().root;
+    node.acl = Uint8Array.from(node.acl).fill(31 - (at % 3), 7, 8);
+    tree.put(path, node);
+  }
+  await using engine = openEngine();
+  await importTree(engine, tree, 1, () => {}, { nowMs: () => 0, sleep: async () => {} });
+  const hash = createHash("sha256");
+  for (const table of [1, 2]) {
+    engine.state.scan(
+      table,
+      { from: Buffer.of(0), to: Buffer.of(255) },
+      (key, value) => void hash.update(key).update(value),
+    );
+  }
+  expect(hash.digest("hex")).toBe("95ccdf4a457195ad05323557cd5c45c780b6ef06a3e20a54960c333bb8bdc4b3");
 });

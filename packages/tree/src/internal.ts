@@ -27,6 +27,7 @@ export {
   passwordHashesIn,
   type RowSorter,
   rowsOfState,
+  scanChildNames,
   sessionOfRow,
   znodeReader,
 } from "./store/stored.ts";

@@ -241,17 +241,21 @@ function addInspectionCommands(program: Command, done: (code: number) => void): 
     .addHelpText("after", LOG_NOTES)
     .action(async (sources: string[], options: LogOptions) => {
       const { cut, log } = await import("../inspect/log.ts");
-      await run(done, async () => {
-        const { path, session, fromZxid, toZxid, from: fromMs, to: toMs, json = false, cutAfter } = options;
-        if (cutAfter !== undefined && sources.length > 1) throw new Refusal("--cut-after takes one data directory.");
-        if (cutAfter !== undefined) return say(await cut(resolve(...sources), cutAfter));
-        const filter = { path, session, fromZxid, toZxid, fromMs, toMs };
-        const note = (text: string) => void process.stderr.write(`${text}\n`);
-        async function* lines() {
-          for (const source of sources) yield* log(source, filter, json, { identity: options.identity }, note);
-        }
-        await printLines(lines());
-      });
+      await run(
+        done,
+        async () => {
+          const { path, session, fromZxid, toZxid, from: fromMs, to: toMs, json = false, cutAfter } = options;
+          if (cutAfter !== undefined && sources.length > 1) throw new Refusal("--cut-after takes one data directory.");
+          if (cutAfter !== undefined) return say(await cut(resolve(...sources), cutAfter));
+          const filter = { path, session, fromZxid, toZxid, fromMs, toMs };
+          const note = (text: string) => void process.stderr.write(`${text}\n`);
+          async function* lines() {
+            for (const source of sources) yield* log(source, filter, json, { identity: options.identity }, note);
+          }
+          await printLines(lines());
+        },
+        options.cutAfter === undefined ? "at once" : "by itself",
+      );
     });
 }
 

@@ -199,9 +199,10 @@ class Observer {
       for (;;) peer.onPacket(await link.packet());
     } catch (error) {
       const fields = { leader, compared: peer?.digests?.compared };
+      // On a full disk, joining again would only have the leader send its state in vain.
       if (this.#over.signal.aborted)
         logger.info({ code: "OBSERVER_LEFT", ...fields }, "the observer is disconnecting from ZooKeeper's leader");
-      else if (codeOf(error) === "REFUSED") throw error;
+      else if (codeOf(error) === "REFUSED" || codeOf(error) === "ENOSPC") throw error;
       else
         logger.warn(
           { code: "OBSERVER_DISCONNECTED", ...fields, problem: messageOf(error) },

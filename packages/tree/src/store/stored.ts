@@ -14,6 +14,7 @@ import {
   aclBytesKey,
   aclIdKey,
   CONSENSUS_KEY,
+  childRange,
   dueKey,
   ephemeralKey,
   FORMAT_WITHOUT_MEMBERS,
@@ -67,6 +68,11 @@ export function aclBytesIn(state: StateReader, id: number): Uint8Array | undefin
 /** How much a state holds. `dataBytes` counts paths and data. */
 export function countersIn(state: Pick<StateReader, "get">): NewState["totals"] {
   return headerIn(state)?.counters ?? { nodeCount: 0, ephemeralCount: 0, dataBytes: 0 };
+}
+
+/** Visits the names of a znode's children, in no particular order. */
+export function scanChildNames(state: StateReader, id: number, visit: (name: string) => void): void {
+  state.scan(TABLE.node, childRange(id), (key, value) => visit(nameInKey(key) ?? longNameOf(value)));
 }
 
 export function sessionOfRow(key: Uint8Array, value: Uint8Array): [id: bigint, timeoutMs: number] {

@@ -33,6 +33,18 @@ it("a spool needs its directory only beyond a mebibyte", () => {
   expect(() => spool.append(Buffer.alloc(1))).toThrow("ENOENT");
 });
 
+it("a spool stops before it takes the disk space that a server needs", () => {
+  let freeBytes = 300 << 20;
+  using scratch = new Scratch(testDirectory(), () => freeBytes);
+  const spool = scratch.spool();
+  const chunk = Buffer.alloc(1 << 20);
+  expect(() => {
+    for (; freeBytes > 200 << 20; freeBytes -= chunk.length) spool.append(chunk);
+  }).toThrow(expect.objectContaining({ code: "ENOSPC" }));
+  expect(freeBytes >> 20).toBeGreaterThan(240);
+  expect(freeBytes >> 20).toBeLessThan(260);
+});
+
 it("a lookup finds all values of a key, also across blocks, and none for another key", () => {
   using scratch = new Scratch(testDirectory());
   const lookup = new Lookup(scratch);
