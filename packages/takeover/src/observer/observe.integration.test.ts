@@ -7,6 +7,7 @@ import { SILENT } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
+import { decodeTransaction } from "@rookery/tree/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { bytesOf, type Call, LINES, ScriptedLeader } from "../../test/scripted-leader.ts";
 import { at, membersOf, transactionOf, written } from "../../test/stopped-host.ts";
@@ -196,6 +197,29 @@ describe("an observer of ZooKeeper's", () => {
     await call.ended();
     proceed();
     expect((await leader.greet(1)).asksFrom).toBe(at(1, 1));
+  });
+
+  it("while its member starts, the observer keeps as much as the state has, beside its backlog", async () => {
+    let proceed = () => {};
+    const held = new Promise<void>((resolve) => {
+      proceed = resolve;
+    });
+    const engine = openMemoryEngine({ tables: STATE_TABLES, sid: 200 });
+    const emptyEngine = () => held.then(() => engine);
+    const { leader, events } = await observing({ emptyEngine, backlogBytesMax: 100_000 });
+    const call = await leader.greet(1);
+    call.snap(at(1, 1), [["/a", "x".repeat(200_000)]]);
+    await call.upToDate();
+    // Three fit on disk, and one in memory.
+    for (const version of [1, 2, 3, 4]) call.inform(setData(at(1, 1 + version), "/a", "x".repeat(60_000), version));
+    call.say(PACKET.ping, at(1, 5));
+    await call.next(PACKET.ping);
+    proceed();
+    await once(events, "serving");
+    await expect.poll(() => engine.log.last.counter, { timeout: 60_000 }).toBe(5);
+    const entries = await engine.log.read(engine.log.last.index - 3, { entriesMax: 4, bytesMax: 1 << 20 });
+    const changes = entries.map(({ payload }) => decodeTransaction(payload).change);
+    expect(changes).toMatchObject([1, 2, 3, 4].map((version) => ({ version })));
   });
 
   it("the observer starts over if its digest keeps differing from ZooKeeper's, and exits the second time", async () => {

@@ -27,6 +27,7 @@ import {
 import type { Link } from "./link.ts";
 import { ackEpoch, PACKET, SIGNATURE } from "./packets.ts";
 import { findLeader, type Leader } from "./search.ts";
+import { StartBacklog } from "./start-backlog.ts";
 import { CXID_MIN, ZooKeeperPeer } from "./zookeeper-peer.ts";
 
 /** The observer's interface to its host: all of its effects, except its connections to ZooKeeper. */
@@ -222,7 +223,8 @@ class Observer {
     const held = before?.held;
     const joining = new Synchronizer({ id, epoch, isDynamic: reconfigEnabled, held, backlogBytesMax, send: link.send });
     link.send(ackEpoch(held?.zxid ?? 0n));
-    const scratch = new Scratch(this.#host.directory);
+    const { directory } = this.#host;
+    const scratch = new Scratch(directory);
     const synced = await synchronise(link, joining, scratch).catch((error) => {
       scratch[Symbol.dispose]();
       throw error;
@@ -235,7 +237,8 @@ class Observer {
     );
     this.#epoch = epoch;
     const peer = "journal" in synced ? this.#startOver(synced, scratch, { zxid, config }) : (before as ZooKeeperPeer);
-    peer.onJoined(epoch, "missed" in synced ? synced.missed : [], link.send);
+    if ("missed" in synced) peer.onJoined(epoch, synced.missed, link.send);
+    else peer.onJoined(epoch, [], link.send, new StartBacklog(directory, link.source.position));
     return peer;
   }
 

@@ -30,6 +30,7 @@ import {
 } from "./joining.ts";
 import { PACKET, type Packet, ping, request, revalidate, transactionIn, verdictIn } from "./packets.ts";
 import { disconnectCodeOf, EMPTY_MULTI, reconfigIn, rejectionCode, withResults } from "./requests.ts";
+import type { StartBacklog } from "./start-backlog.ts";
 
 const BATCH = { entries: 1024, bytes: 1 << 20 };
 /** How many bytes the member may have that are not on its disk yet. */
@@ -79,6 +80,8 @@ type Waiting =
 class LeaderConnection {
   /** Whether the member has acknowledged the epoch. */
   isLed = false;
+  /** Its transactions come before all of {@link backlog}, apart from the start of the epoch. */
+  atStart: StartBacklog | undefined;
   readonly backlog = new Fifo<Waiting>();
   backlogBytes = 0;
   backlogTransactions = 0;
@@ -97,6 +100,18 @@ class LeaderConnection {
     this.epoch = epoch;
     this.zxid = zxid;
     this.send = send;
+  }
+
+  /** Takes what has waited longest. */
+  next(): Waiting | undefined {
+    const early = this.backlog.peek()?.type === "epoch" ? undefined : this.atStart?.shift();
+    const next = early
+      ? ({ type: "transaction", transaction: early, asked: undefined } as const)
+      : this.backlog.shift();
+    if (next?.type !== "transaction") return next;
+    this.backlogTransactions--;
+    if (early === undefined) this.backlogBytes -= queuedBytesOf(next.transaction);
+    return next;
   }
 }
 
@@ -129,8 +144,14 @@ export class ZooKeeperPeer implements OwnPeers {
   // ── The leader ─────────────────────────────────────────────────────────────────────────────────────────────
 
   /** The observer is up to date with the leader of this epoch, once it has what it `missed`. */
-  onJoined(epoch: number, missed: readonly ZkTransaction[], send: (packet: Buffer) => void): void {
+  onJoined(
+    epoch: number,
+    missed: readonly ZkTransaction[],
+    send: (packet: Buffer) => void,
+    atStart?: StartBacklog,
+  ): void {
     const term = new LeaderConnection(epoch, this.held.zxid, send);
+    term.atStart = atStart;
     this.#term = term;
     const isOld = ({ zxid }: ZkTransaction) => Number(zxid >> 32n) < epoch;
     for (const transaction of missed) this.#onTransaction(term, transaction);
@@ -176,6 +197,7 @@ export class ZooKeeperPeer implements OwnPeers {
   /** Drops the transactions that the member has not received yet. The next leader sends them again. */
   onLeft(): void {
     if (this.#term === undefined) return;
+    this.#term.atStart?.close();
     this.#term = undefined;
     if (this.#member !== undefined) this.handlers.onLinkDown(ZOOKEEPER);
   }
@@ -188,8 +210,9 @@ export class ZooKeeperPeer implements OwnPeers {
     if (type === OpCode.closeSession) term.timeouts.delete(session);
     const next = term.requests.peek();
     const asked = next?.session === session && next.cxid === cxid ? term.requests.shift() : undefined;
-    term.backlog.push({ type: "transaction", transaction, asked });
     term.backlogTransactions++;
+    if (this.#member === undefined && term.atStart?.offer(transaction) === true) return;
+    term.backlog.push({ type: "transaction", transaction, asked });
     term.backlogBytes += queuedBytesOf(transaction);
     if (term.backlogBytes > this.#setup.backlogBytesMax) throw new Error("the observer does not keep up");
   }
@@ -372,7 +395,7 @@ export class ZooKeeperPeer implements OwnPeers {
       if (epoch > member.last.epoch) add(epochStartBehind(member.last, epoch, ZOOKEEPER));
     };
     while (entries.length < BATCH.entries && bytes < BATCH.bytes) {
-      const next = term.backlog.shift();
+      const next = term.next();
       if (next === undefined) break;
       if (next.type === "epoch") {
         begin(next.epoch);
@@ -380,8 +403,6 @@ export class ZooKeeperPeer implements OwnPeers {
         term.messages.push({ type: "readIndexAck", id: next.id, index: member.last.index });
       } else {
         const { transaction: from, asked } = next;
-        term.backlogTransactions--;
-        term.backlogBytes -= queuedBytesOf(from);
         const { transaction, digest } = fromZooKeeper(from);
         const change = changeFor(from, transaction.change, asked);
         begin(Number(from.zxid >> 32n));
