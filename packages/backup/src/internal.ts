@@ -14,6 +14,7 @@ export {
   Sorter,
   type SpooledTree,
   type Steps,
+  scanInSlices,
   snapshotBytesOf,
   spoolSnapshot,
   spoolZooKeeper,

@@ -13,11 +13,10 @@ import {
   type Until,
   verify as verifyPart,
 } from "@rookery/backup";
-import { countersIn, Scratch, spoolZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
+import { countersIn, Scratch, scanInSlices, spoolZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import { STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
-import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { type Accepted, accept } from "../stored-data/losses.ts";
 import { fillDirectory } from "../stored-data/new-directory.ts";
@@ -202,11 +201,15 @@ async function verifyData(directory: string): Promise<string> {
     const { log, state } = engine;
     const total = countersIn(state).nodeCount + log.last.index + 1 - log.firstIndex;
     let rows = 0;
-    for (let table = 0; table < STATE_TABLES.length; table++) {
-      state.scan(table, { from: Buffer.alloc(1), to: END }, (key, value) => {
-        rows++;
-        progress.add(key.length + value.length, rows / total);
-      });
+    const snapshot = state.snapshot();
+    try {
+      for (let table = 0; table < STATE_TABLES.length; table++) {
+        for await (const bytes of scanInSlices(snapshot, table, (key, value) => key.length + value.length)) {
+          progress.add(bytes, ++rows / total);
+        }
+      }
+    } finally {
+      snapshot.close();
     }
     let entries = 0;
     while (log.firstIndex + entries <= log.last.index) {
@@ -220,9 +223,6 @@ async function verifyData(directory: string): Promise<string> {
     await engine.close();
   }
 }
-
-/** A key that comes after every other key. */
-const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 
 function timeText(ms: number): string {
   return new Date(ms).toISOString();

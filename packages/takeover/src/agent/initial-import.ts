@@ -155,7 +155,11 @@ async function countDigest({ state }: StorageEngine): Promise<number> {
   const tree = new Tree(state, { cacheBytesMax: CACHE_BYTES });
   const snapshot = state.snapshot();
   try {
-    for (const _ of tree.recount(snapshot));
+    for (const _ of tree.recount(snapshot)) {
+      // Without this, a state that is larger than the page cache would be read with a page fault for each 4 KiB.
+      await snapshot.readAhead?.();
+      await new Promise(setImmediate);
+    }
   } finally {
     snapshot.close();
   }
