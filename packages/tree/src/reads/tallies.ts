@@ -94,7 +94,6 @@ export class Tallies {
   trim(): void {
     for (const [key, { path }] of this.known) {
       if (this.known.size <= TALLIES_MAX + this.holds.size) return;
-      // mutation: held-tally-stays
       if (this.holds.has(key)) continue;
       this.known.delete(key);
       this.prefixes.delete(path);
@@ -172,7 +171,7 @@ export class Tallies {
     this.prefixes.add(path);
     let done = false;
     try {
-      yield* scanningBelow(snapshot, path, this.newScanner(), (record) => {
+      yield* scanningBelow(snapshot, path, this.newScanner(), undefined, (record) => {
         tally.count++;
         tally.bytes += dataLengthIn(record);
       });
