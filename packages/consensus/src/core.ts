@@ -173,9 +173,11 @@ export class Core {
     return this.context.belongs;
   }
 
-  /** Whether this disk joined empty and has not served since, so that it is no candidate (§13.6, §13.7). */
+  /** Whether this disk joined empty, and is no candidate until it has served or has its vote (§13.6, §13.7). */
   get isNewcomer(): boolean {
-    return this.context.isNewcomer || this.last.epoch <= this.context.restoredEpoch;
+    const { context } = this;
+    const lacksVote = this.last.index > 0 && context.membership.isVoter(context.sid) && !context.isVoter;
+    return context.isNewcomer || lacksVote || this.last.epoch <= context.restoredEpoch;
   }
 
   /** Voters that this member has no connection to. */

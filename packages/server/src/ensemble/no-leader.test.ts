@@ -36,6 +36,11 @@ describe("a server without a leader", () => {
     expect(why({})).toMatch(/not served\. All voters are connected\./);
   });
 
+  it("names a recovery as the last resort if all are connected, and it has data but cannot stand", () => {
+    expect(why({ isNewcomer: true, last: { index: 5 } })).toMatch(/has not served yet.*"rookery recover"/);
+    expect(why({ isNewcomer: false, last: { index: 5 } })).not.toContain("recover");
+  });
+
   it("names servers by the ids in their myid files", () => {
     const { problem, remedies } = whyNoLeader({ ...WHOLE, missing: [2, 3] }, { ...TIMES, idOf: (sid) => sid - 1 });
     expect(problem).toMatch(/to server 1, 2\. Server 1 has .* Server 2 has/);

@@ -112,6 +112,10 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
     return { problem: `${facts} ${LOST}`, remedies: [recover] };
   }
   const summary = belongs ? nobodyLeads : "A new ensemble begins when all its voters have connected once.";
+  const isHalfJoined = situation.isNewcomer === true && situation.last?.index !== 0;
+  // It does not stand, so connections alone bring no leader if the disk that it joined is gone.
+  if (missing.length === 0 && isHalfJoined)
+    return { problem: `${summary} ${ELECTS} ${IS_NEW}`, remedies: [WAIT, ALIGN, recoveryOn([])] };
   if (missing.length === 0) return { problem: `${summary} ${ELECTS}`, remedies: [WAIT, ALIGN] };
   const isDisaster = belongs && !all.isQuorum(isUsable);
   const survivors = recoveryOn(all.voters.filter(isUsable));

@@ -124,11 +124,12 @@ function isQuorum(servers: readonly Process[]): boolean {
     .map((process) => ({ ...ballotOf(process), sid: (process.serving as Member).base.sid, first: true }))
     // A server whose own lines give it no vote casts none, whatever the lines of the others say.
     .filter(({ sid }, at) => !isLost(sid) && isVoter(cores[at]?.configurations ?? [], sid));
-  if (servers.every(({ serving }) => hasOnlyJoinedRestore(serving as Member))) return false;
+  const candidates = servers.map(({ serving }) => serving as Member).filter((one) => !hasOnlyJoinedRestore(one));
   return cores.every(({ last, outgoing, configurations }) => {
     // If its lines take away a vote that the logged quorum needs, a server asks for the old lines (DESIGN.md, §13.7).
     const counted = ballots.filter(({ sid }) => isVoter(configurations, sid));
-    return last.index > 0 && isQuorumOfAll([...outgoing, ...configurations], counted);
+    const hasCandidate = candidates.some(({ base }) => isVoter(configurations, base.sid));
+    return last.index > 0 && hasCandidate && isQuorumOfAll([...outgoing, ...configurations], counted);
   });
 }
 
