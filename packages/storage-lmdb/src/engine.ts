@@ -119,12 +119,6 @@ export async function openLmdbEngine(given: LmdbOptions | LmdbEngineOptions): Pr
       openLocked(options, await filesFor(options, files), lock, began),
     );
     report(engine.recovery, options);
-    if (lock.socketFileError !== undefined) {
-      options.logger?.warn(
-        { code: "DATA_DIR_LOCK_PARTIAL", folder: directory, error: lock.socketFileError },
-        "the data directory's file system has no Unix sockets, so the lock does not keep out a server in another container, which would corrupt the data; use a volume or another file system",
-      );
-    }
     return engine;
   } catch (error) {
     await lock.release();

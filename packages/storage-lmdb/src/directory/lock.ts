@@ -6,8 +6,8 @@
  * - On Linux and Windows, the holder listens on the directory's {@link lockAddresses}. That lock is exact within a
  *   network namespace.
  * - Except on Windows, it also listens on a socket file `lock` in the directory. Containers that share the directory
- *   but not the network see each other by this file, and macOS has nothing else. On a file system without socket
- *   files, Linux goes on with the first lock alone, and macOS refuses the directory.
+ *   but not the network see each other by this file, and macOS has nothing else. So a file system without socket
+ *   files is refused.
  *
  * A file with a process id is no alternative. The system uses ids again, so the start time would have to be compared,
  * and an id means nothing in another container. The holder of the lock answers each connection with its process id.
@@ -35,12 +35,6 @@ const TURN_MS_MAX = 2000;
 const TURN_POLL_MS = 10;
 
 export interface Lock {
-  /**
-   * The error with which the file system has refused the socket file. The lock then keeps out only the processes of
-   * this network namespace.
-   * @internal
-   */
-  readonly socketFileError?: string | undefined;
   release(): Promise<void>;
 }
 
@@ -58,14 +52,13 @@ export function lockDirectory(directory: string): Promise<Lock> {
   );
 }
 
-/** @throws {@link StorageError} `UNUSABLE` on a system that has no other lock. */
-async function withoutLockFile(directory: string, cause: NodeJS.ErrnoException): Promise<Lock> {
+/** @throws {@link StorageError} `LOCKED` or `UNUSABLE`. */
+async function withoutLockFile(directory: string, cause: NodeJS.ErrnoException): Promise<never> {
   // Another process may be allowed to bind a socket here, although this one is not.
   await refuseHolder(directory);
-  if (process.platform === "linux") return { socketFileError: cause.code, release: async () => {} };
   throw new StorageError(
     "UNUSABLE",
-    `${directory} cannot be locked, because its file system has no Unix sockets (${cause.code}). Choose a directory on another file system.`,
+    `${directory} cannot be locked, because its file system has no Unix sockets (${cause.code}). Choose a directory on another file system, such as a named volume of Docker.`,
     { cause },
   );
 }
@@ -102,7 +95,7 @@ async function lockByName(directory: string, useFile: () => Promise<Lock | undef
     await release();
     throw error;
   }
-  return { socketFileError: file?.socketFileError, release };
+  return { release };
 }
 
 async function lockFile(directory: string): Promise<Lock> {

@@ -39,14 +39,15 @@ async function open(directory: string, logDirectory?: string) {
 }
 
 describe.runIf(process.platform === "linux")("a file system without socket files", () => {
-  it.each(["ENOTSUP", "EIO", "EPERM", "ENOSYS"])("is used with a warning, and by one process (%s)", async (code) => {
+  it.each(["ENOTSUP", "EIO", "EPERM", "ENOSYS"])("is refused with its reason, and stays empty (%s)", async (code) => {
     const directory = testDirectory();
     refuseSockets(code);
-    const { engine, codes } = await open(directory);
-    await expect(open(directory)).rejects.toMatchObject({ code: "LOCKED" });
-    expect(readdirSync(directory).filter((name) => name.startsWith("lock"))).toEqual([]);
-    await engine.close();
-    expect(codes).toEqual(["DATA_DIR_LOCK_PARTIAL"]);
+    await expect(open(directory)).rejects.toMatchObject({
+      code: "UNUSABLE",
+      message: expect.stringContaining(`its file system has no Unix sockets (${code})`),
+    });
+    expect(readdirSync(directory)).toEqual([]);
+    vi.restoreAllMocks();
     await (await lockDirectory(directory)).release();
   });
 
@@ -60,13 +61,6 @@ describe.runIf(process.platform === "linux")("a file system without socket files
   it("is not assumed for a directory that the user may not write", async () => {
     refuseSockets("EACCES");
     await expect(lockDirectory(testDirectory())).rejects.toMatchObject({ code: "EACCES" });
-  });
-
-  it("is refused with its reason on macOS, which has no other lock", async () => {
-    const directory = testDirectory();
-    refuseSockets("ENOTSUP");
-    vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
-    await expect(lockDirectory(directory)).rejects.toThrow("its file system has no Unix sockets (ENOTSUP)");
   });
 });
 
