@@ -16,8 +16,9 @@ import { BATCH, createTree, dataOf, pathOf, withClient } from "./tree.ts";
 const FLAGS = { znodes: wholeNumber(`rounded up to a multiple of ${BATCH}`, 10_000_000, 10_000, 1e8) };
 /** About 1.7 times what the tree needs. */
 const HEAP_MIB = { base: 1000, perMillion: 600 };
-/** The first round is a warm-up. */
-const ROUNDS = 6;
+/** The JVM needs many seconds to compile the path of a request. */
+const WARM_UP_ROUNDS = 7;
+const ROUNDS = WARM_UP_ROUNDS + 5;
 const ROUND_MS = 3000;
 const IN_FLIGHT = 256;
 
@@ -75,7 +76,7 @@ async function rates(servers: readonly Server[], act: (client: Client, znode: nu
         const seconds = await secondsOf(() => Promise.all(Array.from({ length: IN_FLIGHT }, lane)));
         return count / seconds;
       });
-      if (round > 0) rounds[at]?.push(rate);
+      if (round >= WARM_UP_ROUNDS) rounds[at]?.push(rate);
     }
   }
   return rounds.map((all) => all.sort((a, b) => a - b)[all.length >> 1] as number);
