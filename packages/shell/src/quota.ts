@@ -86,10 +86,10 @@ export async function changeQuota(
   await refuseNested(zk, path, signal);
   await ensure(zk, `${QUOTA_ROOT}${path === "/" ? "" : path}`);
   const first = { ...NONE, ...change };
-  if (await createIfMissing(zk, limitsPath(path), quotaText(first))) {
-    await createIfMissing(zk, statsPath(path), "count=0,bytes=0");
-    return first;
-  }
+  const isNew = await createIfMissing(zk, limitsPath(path), quotaText(first));
+  // Limits do nothing without their usage, and an earlier command may have ended while the server counted it.
+  await createIfMissing(zk, statsPath(path), "count=0,bytes=0");
+  if (isNew) return first;
   const values = { ...(await readQuotaValues(zk, limitsPath(path), signal)), ...change };
   await zk.set(limitsPath(path), quotaText(values), { signal });
   return values;

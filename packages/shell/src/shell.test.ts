@@ -107,6 +107,13 @@ describe("a line", () => {
     expect(await heard.outputOf("get -b /odd", "delete /odd")).toBe("77+9\n");
   });
 
+  it("setquota completes a quota whose count was interrupted", async () => {
+    await using heard = openShell(server.connectString);
+    const usage = "/zookeeper/quota/counted/zookeeper_stats";
+    await heard.outputOf("create /counted 123", "setquota -N 5 /counted", `delete ${usage}`, "setquota -N 5 /counted");
+    expect(await heard.outputOf(`get ${usage}`, "delquota /counted", "delete /counted")).toBe("count=1,bytes=3\n");
+  });
+
   it("an invalid quota fails", async () => {
     await using heard = openShell(server.connectString);
     await heard.outputOf("setquota -B 10k /app");
