@@ -6,6 +6,7 @@ import { op } from "../../../test/keeper-client.ts";
 
 const NAMES = Array.from({ length: 640 }, (_, n) => `${n}`).sort();
 const LIST = requests.children(2, "/p");
+const COUNT = frame(2, OpCode.getAllChildrenNumber, (out) => out.string("/p"));
 const LISTED = `2: ${NAMES.join(" ")}`;
 
 /** A follower that has many children of /p in its store alone, and reads 16 of them a turn. */
@@ -44,10 +45,20 @@ describe("a long read with a write of its client behind it", () => {
     expect(client.zxids.get(2)).toBe(other.zxids.get(1));
   });
 
+  // kills mutation: write-awaits-count
+  it("a count between a sync and a write does not delay the writes of other clients", async () => {
+    const { cluster, client, other } = await start();
+    client.send(requests.sync(1), COUNT, requests.create(3, "/p/new"));
+    other.send(requests.create(1, "/other"));
+    await cluster.settle();
+    expect(client.take()).toEqual(["1: ok", "2: ok", "3: /p/new"]);
+    expect(client.zxids.get(2)).toBe(other.zxids.get(1));
+  });
+
   it.each([
     ["a list behind a write", requests.set(1, "/p", ""), LIST, LISTED],
     ["a list behind a sync", requests.sync(1), LIST, LISTED],
-    ["a count", requests.sync(1), frame(2, OpCode.getAllChildrenNumber, (out) => out.string("/p")), "2: ok"],
+    ["a count", requests.sync(1), COUNT, "2: ok"],
     ["a multiRead", requests.sync(1), frame(2, ...op.multiRead(op.names("/p"))), "2: ok"],
   ])(
     "a long read still yields to other readers when the write behind it is committed: %s",

@@ -39,6 +39,16 @@ describe.each(["leader", "follower"])("a count for a client of the %s", (role) =
     for (const walk of walks) expect(walk).not.toHaveBeenCalled();
   });
 
+  // kills mutation: held-tally-stays
+  it("is needed once for a multi with more quotas than a tree keeps tallies", async () => {
+    const { cluster, asker, proceed } = await start();
+    const quotas = Array.from({ length: 12 }, (_, at) => `/zookeeper/quota/${at}`);
+    const paths = quotas.flatMap((quota) => [quota, `${quota}/zookeeper_stats`]);
+    await cluster.ask(asker, requests.multi(1, ...paths.map((path) => ({ type: "create", path }) as const)));
+    await proceed();
+    expect(asker.take()).toEqual([`1: ${paths.map(() => "1:0").join(" ")}`]);
+  });
+
   it("ends when its session moves, and the session's next write does not wait for it", async () => {
     const { cluster, asker, proceed, usages } = await start();
     await cluster.ask(asker, requests.create(1, USAGE, ""));

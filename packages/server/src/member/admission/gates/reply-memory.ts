@@ -3,6 +3,7 @@
  * those of the reads ahead of it: they must not see it, so they are answered when it commits, whether or not their
  * client reads. This gate reserves their memory, and so it comes last.
  */
+import { OpCode } from "@rookery/protocol/client";
 import { kindOf, kinOf } from "@rookery/protocol/internal";
 import type { Client, HeldRequest } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";
@@ -40,7 +41,7 @@ export class ReplyMemoryGate implements Gate {
     return request.hasWaited ? "pass" : "yield";
   }
 
-  /** Reserves memory for the reads behind the client's last write. Returns false if they need too much. */
+  /** Reserves memory for the reads behind the client's last write. Returns false if they need too much memory or time. */
   private reserve(client: Client): boolean {
     const { connections } = this;
     const { waiting } = client;
@@ -48,6 +49,9 @@ export class ReplyMemoryGate implements Gate {
     let bytes = 0;
     for (let held = waiting.at(first - 1); first > 0 && held?.isWrite === false; held = waiting.at(--first - 1)) {
       if (held.isReserved) break;
+      // Its reply is short, but nothing behind the write could be applied during its scan.
+      // mutation: write-awaits-count
+      if (held.opcode === OpCode.getAllChildrenNumber) return false;
       if (held.replyBytes < 0) held.replyBytes = held.frame ? replyBytesOf(this.base.tree, client, held.frame) : 0;
       bytes += held.replyBytes;
       if (bytes + client.waiting.reservedBytes + client.outbox.backlogBytes > connections.backlogBytesMax) return false;
