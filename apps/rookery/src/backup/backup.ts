@@ -1,6 +1,5 @@
 /** `rookery backup`: writes a backup to a file, to a backup directory, or to standard output. */
 
-import { createWriteStream, fstatSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -12,6 +11,7 @@ import { writeNewFile } from "../stored-data/new-file.ts";
 import { Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { openSource, type Source, type SourceServer } from "../stored-data/source.ts";
+import { standardOutput } from "../stored-data/standard-output.ts";
 import { recordAttempt, recordBackup } from "./last-backup.ts";
 import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";
 import { othersNote } from "./other-ensembles.ts";
@@ -195,11 +195,7 @@ async function toStandardOutput(
   const check = new Check("The backup");
   try {
     const bytes = counted(source.bytes, check, progress);
-    // If standard output is a file, Node's stream ignores a short write, as on a disk that is filling up.
-    const output =
-      stdout.fd !== undefined && fstatSync(stdout.fd).isFile()
-        ? createWriteStream("", { fd: stdout.fd, autoClose: false })
-        : stdout;
+    const output = standardOutput();
     await pipeline(compress ? compressed(bytes) : bytes, output, { signal, end: output !== stdout });
   } finally {
     progress.end();

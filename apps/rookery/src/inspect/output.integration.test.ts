@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { useRookery } from "../../test/processes.ts";
 
@@ -15,6 +16,14 @@ it("rookery state prints its complete output into a pipe", { timeout: 120_000 },
   const script = `"$0" "$1" state "$2" --json | { read -r first; cat; } | wc -c`;
   const piped = execFileSync("bash", ["-c", script, process.execPath, MAIN, BACKUP], { encoding: "utf8" });
   expect(Number(piped)).toBeGreaterThan(600_000);
+});
+
+it("rookery state fails if a file takes only a part of its last write", { timeout: 120_000 }, () => {
+  // The limit is in KiB, so only four bytes of the output fit.
+  const script = `{ ulimit -f 1; head -c 1020 /dev/zero; "$0" "$1" state "$2" --largest 1; } > list`;
+  const options = { cwd: testDirectory(), encoding: "utf8" } as const;
+  const { status, stderr } = spawnSync("bash", ["-c", script, process.execPath, MAIN, BACKUP], options);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("EFBIG")]);
 });
 
 describe("a backup to standard output", { timeout: 120_000 }, () => {

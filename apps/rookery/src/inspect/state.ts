@@ -24,7 +24,7 @@ export interface StateRequest {
   readonly keys?: Keys;
 }
 
-export async function state(request: StateRequest, output: Writable = process.stdout): Promise<void> {
+export async function state(request: StateRequest, output?: Writable): Promise<void> {
   const { source, largest, keys } = request;
   const progress = new Progress("reading");
   // The progress must not get between lines that a terminal shows, also through a pipe.
