@@ -1,4 +1,5 @@
-import { Writable } from "node:stream";
+import { once } from "node:events";
+import { PassThrough, Writable } from "node:stream";
 import { expect, it } from "vitest";
 import { printLines } from "./print.ts";
 
@@ -37,4 +38,15 @@ it("printing ends quietly when the reader has gone, and fails on a full disk", a
   await printing;
   expect(seen.made).toBeLessThan(64);
   await expect(rig(1000, "ENOSPC").printing).rejects.toThrow("ENOSPC");
+});
+
+it("a line is printed while the search for the next one goes on", async () => {
+  const output = new PassThrough({ encoding: "utf8" });
+  const printed: string[] = [];
+  async function* lines() {
+    yield "first";
+    printed.push(...(await once(output, "data")));
+  }
+  await printLines(lines(), output);
+  expect(printed).toEqual(["first\n"]);
 });

@@ -11,19 +11,35 @@ const CHUNK_CHARS = 32 * 1024;
  */
 export async function printLines(lines: AsyncIterable<string>, output: Writable = standardOutput()): Promise<void> {
   let chunk = "";
-  const flush = async (): Promise<boolean> => {
+  let written = Promise.resolve();
+  let failure: NodeJS.ErrnoException | null | undefined;
+  const flush = (): Promise<void> => {
     const text = chunk;
     chunk = "";
-    const error = await new Promise<NodeJS.ErrnoException | null | undefined>((resolve) => output.write(text, resolve));
-    if (error && error.code !== "EPIPE") throw error;
-    return !error;
+    if (text === "" || failure) return written;
+    written = new Promise((resolve) => {
+      output.write(text, (error) => {
+        failure ??= error;
+        resolve();
+      });
+    });
+    return written;
   };
+  let chars = 0;
   try {
     for await (const line of lines) {
+      // With a filter, the next line may be minutes away.
+      if (chunk === "") setImmediate(flush);
       chunk += `${line}\n`;
-      if (chunk.length >= CHUNK_CHARS && !(await flush())) return;
+      chars += line.length + 1;
+      if (chars >= CHUNK_CHARS) {
+        await flush();
+        chars = 0;
+      }
+      if (failure) break;
     }
   } finally {
-    if (chunk !== "") await flush();
+    await flush();
   }
+  if (failure && failure.code !== "EPIPE") throw failure;
 }
