@@ -3,7 +3,7 @@
  * limits.
  */
 import { WatchManager } from "@rookery/tree";
-import { Scratch, spoolZooKeeper, type ZkNode } from "@rookery/zookeeper-files/internal";
+import { Scratch, type Steps, spoolZooKeeper, type ZkNode } from "@rookery/zookeeper-files/internal";
 import type { Finding } from "../control-messages.ts";
 import { compareLoad, type Largest, type LiveLoad } from "../core/capacity.ts";
 import type { Host } from "../host.ts";
@@ -18,11 +18,17 @@ import { type Srvr, srvrOf } from "../zookeeper/srvr.ts";
 const SAMPLE = { watches: 4096, pathLength: 60 };
 
 /** @param readsTree - Whether to find the largest znode and list. That reads all of ZooKeeper's data. */
-export async function checkCapacity(host: Host, srvr: Srvr, readsTree: boolean): Promise<readonly Finding[]> {
+export async function checkCapacity(
+  host: Host,
+  srvr: Srvr,
+  readsTree: boolean,
+  signal?: AbortSignal,
+): Promise<readonly Finding[]> {
   const limits = host.memberLimits?.();
   if (limits === undefined) return [];
   const load = await loadOf(host, srvr);
-  const largest = readsTree ? await readLargest(host).catch(messageOf) : undefined;
+  const largest = readsTree ? await readLargest(host, signal).catch(messageOf) : undefined;
+  signal?.throwIfAborted();
   if (typeof largest !== "string") return compareLoad(load, largest, limits);
   const text = `the largest znode and list are not compared with Rookery's limits: ${largest}`;
   return [...compareLoad(load, undefined, limits), { level: "note", text }];
@@ -47,7 +53,15 @@ async function loadOf(host: Host, own: Srvr): Promise<LiveLoad> {
   };
 }
 
-async function readLargest({ settings: { dataDir, dataLogDir }, steps }: Host): Promise<Largest> {
+async function readLargest(host: Host, signal: AbortSignal | undefined): Promise<Largest> {
+  const { dataDir, dataLogDir } = host.settings;
+  const steps: Steps = (what, totalBytes) => {
+    const count = host.steps?.(what, totalBytes);
+    return (bytes) => {
+      signal?.throwIfAborted();
+      count?.(bytes);
+    };
+  };
   using scratch = new Scratch(dataDir);
   let data = { path: "/", bytes: 0 };
   let list = { path: "/", bytes: 0 };

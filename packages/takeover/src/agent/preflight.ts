@@ -44,16 +44,20 @@ export async function findingsOf(
   srvr: Srvr,
   client: Client,
   state: StateReader | undefined,
+  signal?: AbortSignal,
 ): Promise<readonly Finding[]> {
   const { settings } = host;
   const found = await host.old.find();
   const directories = await checkDirectories(settings);
   const isReadable = directories.level === "ok";
+  const space = isReadable ? [await checkDiskSpace(settings, srvr, state !== undefined)] : [];
+  // The tree is sorted on ZooKeeper's disk. A server that finds no space for its snapshot exits.
+  const readsTree = state === undefined && space[0]?.level === "ok";
   return [
     checkVersion(srvr),
     directories,
     ...(isReadable && state === undefined ? [await checkLog(settings, srvr)] : []),
-    ...(isReadable ? [await checkDiskSpace(settings, srvr, state !== undefined)] : []),
+    ...space,
     checkFlushes(settings, found),
     ...(isStandalone(settings) === (srvr.mode === "standalone")
       ? await checkMembers(settings, client)
@@ -66,7 +70,7 @@ export async function findingsOf(
     // With a copy, the connection test between the hosts decides. A server that cannot connect to itself then only gets
     // a note.
     ...(await checkStart(host, state === undefined ? stop : note, true)),
-    ...(await checkCapacity(host, srvr, isReadable && state === undefined)),
+    ...(await checkCapacity(host, srvr, readsTree, signal)),
     ...checkProcess(host, found),
     ...checkAccess(settings, state),
   ];

@@ -446,7 +446,15 @@ describe("an ensemble whose system znodes have ACLs", () => {
 });
 
 describe("`check`", () => {
-  async function checked(more: object) {
+  const memberLimits = () => ({
+    connectionsMax: 49,
+    maxCnxns: 0,
+    watchBytesMax: 25 << 20,
+    longReplyBytesMax: 10,
+    frameBytesMax: 2999,
+  });
+
+  async function checked(more: object, signal = NEVER_ABORTED) {
     const server = await startTestServer();
     onTestFinished(() => server.stop());
     const printed: string[] = [];
@@ -465,7 +473,7 @@ describe("`check`", () => {
           : "Zookeeper version: 3.9.5\nZxid: 0x100000003\nMode: standalone\nConnections: 51\n",
       ...more,
     });
-    await check(host, NEVER_ABORTED);
+    await check(host, signal);
     return printed.filter((line) => !line.startsWith("ok"));
   }
 
@@ -477,16 +485,28 @@ describe("`check`", () => {
   });
 
   it("`check` compares the connections, the watches and the tree with Rookery's limits", async () => {
-    const memberLimits = () => ({
-      connectionsMax: 49,
-      maxCnxns: 0,
-      watchBytesMax: 25 << 20,
-      longReplyBytesMax: 10,
-      frameBytesMax: 2999,
-    });
     const findings = await checked({ memberLimits });
     for (const text of ["50 connections", "2,000,000 watches", "/large has 3,000 bytes", "the children of / has"])
       expect(findings).toContainEqual(expect.stringContaining(text));
+  });
+
+  it("`check` does not sort the tree on ZooKeeper's disk if that lacks the space", async () => {
+    const ask = async () =>
+      "Zookeeper version: 3.9.5\nZxid: 0x100000003\nMode: standalone\nNode count: 9000000000000000\n";
+    const findings = await checked({ memberLimits, ask });
+    expect(findings).toContainEqual(expect.stringMatching(/^stop .* of free disk space/));
+    expect(findings).not.toContainEqual(expect.stringContaining("/large"));
+  });
+
+  it("an interrupt ends `check` while it reads the tree", async () => {
+    const interrupted = new AbortController();
+    const begun: string[] = [];
+    const steps = (what: string) => {
+      begun.push(what);
+      return () => interrupted.abort();
+    };
+    await expect(checked({ memberLimits, steps }, interrupted.signal)).rejects.toMatchObject({ name: "AbortError" });
+    expect(begun).not.toContain("building the tree");
   });
 });
 

@@ -47,7 +47,7 @@ export async function check(host: Host, signal: AbortSignal): Promise<boolean> {
   const control = await connectTo(host, [address], signal);
   try {
     await control.read();
-    const findings = await findingsOf(host, srvr, control.client, undefined);
+    const findings = await findingsOf(host, srvr, control.client, undefined, signal);
     for (const { level, text } of findings) host.say(`${level.padEnd(5)}${text}`);
     return findings.every(({ level }) => level !== "stop");
   } catch (error) {
