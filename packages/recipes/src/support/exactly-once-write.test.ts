@@ -1,6 +1,7 @@
 import { type Client, CoordinationError, connect, type SessionId } from "@rookery/client";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { type RecipeServer, startServer } from "../../test/world.ts";
+import { Counter } from "../index.ts";
 import { OnceWriter } from "./exactly-once-write.ts";
 
 let server: RecipeServer;
@@ -87,4 +88,11 @@ it("an exactly-once write that is given up while it waits its turn writes nothin
   await first;
   await add();
   expect((await client.getChildren("/list")).children).toHaveLength(2);
+});
+
+it("an exactly-once write stays in its namespace, although another has used the same marks", async () => {
+  await new Counter(client, "/app/n").add(1);
+  await new Counter(client, "/n").add(10);
+  await new Counter(client.namespace("/app"), "/n").set(5);
+  expect([await new Counter(client, "/app/n").get(), await new Counter(client, "/n").get()]).toEqual([5, 10]);
 });

@@ -50,7 +50,8 @@ class Writers {
   private readonly idle = new Map<string, OnceWriter>();
 
   of(client: Client, directory: string, acl: readonly Acl[] | undefined): OnceWriter {
-    const key = `${client.chroot}${directory}`;
+    // A writer resolves paths with its first client, so namespaces that reach one directory cannot share it.
+    const key = JSON.stringify([client.chroot, directory]);
     let writer = this.all.get(key);
     if (writer === undefined) {
       writer = new OnceWriter(client, directory, acl, (isIdle) => this.turned(key, writer as OnceWriter, isIdle));
@@ -75,8 +76,8 @@ class Writers {
 const writers = new WeakMap<Client["events"], Writers>();
 
 /**
- * The writer of a session for one directory of marks. There is only one, so that there is one mark. Each call must ask
- * for it again.
+ * The writer of a session for one directory of marks. There is only one in each namespace, so that there is one mark.
+ * Each call must ask for it again.
  */
 export function onceWriter(client: Client, directory: string, acl: readonly Acl[] | undefined): OnceWriter {
   let ofSession = writers.get(client.events);
