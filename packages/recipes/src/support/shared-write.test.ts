@@ -82,6 +82,15 @@ describe("calls that wait together", () => {
     expect(await itemsOf(queue)).toEqual(items);
   });
 
+  it("share no write across namespaces, whose paths differ", async () => {
+    const zk = await (await worldOfTest()).client();
+    const options = { ...TEXT, locksPath: "/locks" };
+    const [outer, inner] = [new Queue(zk, "/app/q", options), new Queue(zk.namespace("/app"), "/q", options)];
+    await zk.create("/q");
+    await Promise.all([outer.offer("a"), outer.offer("b"), inner.offer("c")]);
+    expect(await itemsOf(outer)).toEqual(["a", "b", "c"]);
+  });
+
   it("count as writes of their tries in retry", async () => {
     const counter = new Counter(await (await worldOfTest()).client(), "/n");
     const failing = () =>
@@ -134,6 +143,47 @@ describe("a caller that gives up a shared write", () => {
     server.heal();
     await c;
     expect(await itemsOf(queue)).toEqual(["a", "b", "c"]);
+  });
+
+  it("fails no other by interrupting the creation of the queue", async () => {
+    const zk = await (await worldOfTest()).client();
+    const queue = new Queue(zk, "/q", TEXT);
+    const stop = new AbortController();
+    const create = zk.create.bind(zk);
+    vi.spyOn(zk, "create").mockImplementation((path, ...rest) => {
+      const creating = create(path, ...rest);
+      if (path === "/q") stop.abort();
+      return creating;
+    });
+    const told = await Promise.allSettled([queue.peek(), queue.offer("a", stop), queue.offer("b")]);
+    expect(told.slice(1)).toMatchObject([
+      { reason: { code: "ABORTED", outcome: "not-applied" } },
+      { status: "fulfilled" },
+    ]);
+    expect(await itemsOf(queue)).toEqual(["b"]);
+  });
+
+  it("is not repeated by retry if the write may have been applied", async () => {
+    const { server, client } = await worldOfTest();
+    const zk = await client();
+    const queue = await usedQueue(zk);
+    const stop = new AbortController();
+    const shared = atSecondWrite(zk, () => {
+      void server.loseNextReply({ opcode: OPCODE.multi });
+      server.refuseConnections(true);
+    });
+    const kept = [queue.offer("a"), queue.offer("b")];
+    const attempt = vi.fn(async () => {
+      await queue.offer("c", stop).catch(() => {});
+      throw new CoordinationError("CONNECTION_LOSS", "a later step has failed");
+    });
+    const retried = retry(attempt, { retries: 1 });
+    await Promise.all([shared, once(zk.events, "state")]);
+    stop.abort();
+    await expect(retried).rejects.toMatchObject({ outcome: "unknown" });
+    expect(attempt).toHaveBeenCalledOnce();
+    server.heal();
+    await Promise.all(kept);
   });
 
   it("gets its result if the reply comes within the grace period", async () => {

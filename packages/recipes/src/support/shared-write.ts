@@ -57,13 +57,15 @@ export async function runSharing<Part>(
   client: Client,
   name: string,
   signal: AbortSignal,
-  { kind, part, bytes }: Share<Part>,
+  { kind: kindInNamespace, part, bytes }: Share<Part>,
   act: Act<Part>,
 ): Promise<void> {
   const alone = () => act(aloneWith(part, signal));
   const before = lastCall(client, name);
   if (before === undefined) return runSerially(client, name, signal, alone);
 
+  // The parts name their paths relative to their namespace.
+  const kind = JSON.stringify([client.chroot, kindInNamespace]);
   const open = groups.get(before) as Group<Part> | undefined;
   const group = open?.admits(kind, bytes) ? open : new Group<Part>(kind);
   const member = group.add({ part, signal }, bytes);
@@ -78,7 +80,10 @@ export async function runSharing<Part>(
     group.remove(member);
     if (member.writing !== undefined) await withinGrace(member.writing);
     // mutation: shared-in-doubt
-    if (member.writing !== undefined) noteWrite(signal);
+    if (member.writing !== undefined) {
+      noteWrite(signal);
+      noteBackgroundWrite();
+    }
     if (member.outcome === undefined) throw error;
   }
   if (member.outcome === undefined) return;
@@ -137,7 +142,13 @@ class Group<Part> {
       // mutation: shared-followed-up
       inDoubtSignals.set(stop.signal, this.deserted.signal);
       const parts = members.map(({ part }) => part);
-      const writing = record(members, commit(parts, stop.signal)).finally(unfollow);
+      // `OnceWriter` follows the write itself up beyond `stop`. So that has ended another step, such as the creation of
+      // a parent, whose outcome says nothing about the parts.
+      const isStopped = (error: unknown) =>
+        stop.signal.aborted && !this.deserted.signal.aborted && isCoordinationError(error, "ABORTED", "TIMEOUT");
+      const isInDoubt = (error: unknown) =>
+        isCoordinationError(error) && error.outcome === "unknown" && !isStopped(error);
+      const writing = record(members, commit(parts, stop.signal), isInDoubt).finally(unfollow);
       for (const member of members) member.writing = writing;
       try {
         return await writing;
@@ -149,7 +160,11 @@ class Group<Part> {
 }
 
 /** Gives the members the outcome of their write. */
-async function record<Part>(members: readonly Member<Part>[], committing: Promise<boolean>): Promise<boolean> {
+async function record<Part>(
+  members: readonly Member<Part>[],
+  committing: Promise<boolean>,
+  isInDoubt: (error: unknown) => boolean,
+): Promise<boolean> {
   let outcome: Member<Part>["outcome"];
   try {
     const isApplied = await committing;
@@ -170,10 +185,6 @@ function isWaiting({ signal }: Member<unknown>): boolean {
   } catch {
     return false;
   }
-}
-
-function isInDoubt(error: unknown): boolean {
-  return isCoordinationError(error) && error.outcome === "unknown";
 }
 
 function withinGrace(writing: Promise<unknown>): Promise<void> {
