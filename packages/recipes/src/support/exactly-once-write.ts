@@ -20,7 +20,7 @@ import {
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./auto-reset-event.ts";
-import { hasEnded, isInterruption, withGrace, withLateSignal } from "./calls.ts";
+import { expectedCodes, hasEnded, isInterruption, withGrace, withLateSignal } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
 import { ABSENT, nextVersion } from "./versions.ts";
 import { abortable } from "./waiting.ts";
@@ -33,6 +33,9 @@ interface Mark {
   version: number;
   session: SessionId | undefined;
 }
+
+/** For the signal of a write that several calls share: the one that replaces it once the write may have been applied. */
+export const inDoubtSignals = new WeakMap<AbortSignal, AbortSignal>();
 
 const PAUSE_MS = 20;
 const PAUSE_MS_MAX = 1000;
@@ -47,7 +50,8 @@ class Writers {
   private readonly idle = new Map<string, OnceWriter>();
 
   of(client: Client, directory: string, acl: readonly Acl[] | undefined): OnceWriter {
-    const key = `${client.chroot}${directory}`;
+    // A writer resolves paths with its first client, so namespaces that reach one directory cannot share it.
+    const key = JSON.stringify([client.chroot, directory]);
     let writer = this.all.get(key);
     if (writer === undefined) {
       writer = new OnceWriter(client, directory, acl, (isIdle) => this.turned(key, writer as OnceWriter, isIdle));
@@ -72,8 +76,8 @@ class Writers {
 const writers = new WeakMap<Client["events"], Writers>();
 
 /**
- * The writer of a session for one directory of marks. There is only one, so that there is one mark. Each call must ask
- * for it again.
+ * The writer of a session for one directory of marks. There is only one in each namespace, so that there is one mark.
+ * Each call must ask for it again.
  */
 export function onceWriter(client: Client, directory: string, acl: readonly Acl[] | undefined): OnceWriter {
   let ofSession = writers.get(client.events);
@@ -125,7 +129,7 @@ export class OnceWriter {
     const act = async () => {
       await turn;
       checkDeadline(signal);
-      if (!outlastsSignal) return this.commitNow(write, signal, signal);
+      if (!outlastsSignal) return this.commitNow(write, signal, (signal && inDoubtSignals.get(signal)) ?? signal);
       return withLateSignal(signal, this.client.sessionTimeoutMs, (late) => this.commitNow(write, signal, late));
     };
     if (this.calls++ === 0) this.onTurn(false);
@@ -236,7 +240,10 @@ export class OnceWriter {
   private async ensureParent(signal: AbortSignal | undefined): Promise<void> {
     const { client, directory, acl } = this;
     const how = { acl, signal, ordered: false };
+    const container = { ...how, mode: "container", acl: client.containerAcl(acl), expectedCodes } as const;
     try {
+      // The parent is usually there. Whatever is wrong otherwise, the steps below repair or report it.
+      if (await client.create(directory, undefined, container).catch(() => undefined)) return;
       // The directory lies beside a znode that stays, so their parents stay too, and may hold data.
       await client.ensurePath(directory.slice(0, directory.lastIndexOf("/")) || "/", how);
       await client.ensurePath(directory, { ...how, container: true });

@@ -1,5 +1,6 @@
 /** Rookery takes over a large, busy ZooKeeper ensemble, and gives it back, as from-zookeeper.md says. */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createCgroup, inCgroup } from "@rookery/testkit/cgroups";
 import { type Process, run, start, until } from "@rookery/testkit/process";
 import { planEnsemble, rookeryCommand, type Server, type Settings } from "@rookery/testkit/server";
@@ -13,6 +14,8 @@ import { compareTree, createTree, WIDE, WIDE_CHILDREN, withClient } from "./tree
 const ENV = { ROOKERY_TAKEOVER_CREDENTIALS: "rookery:a-password-of-the-test" };
 /** The rollback may pause writes for so many times as long as it has announced. */
 const PAUSE_FACTOR_MAX = 1.5;
+/** Each `status` starts a process, whose CPU time the copies need. */
+const STATUS_EVERY_MS = 5000;
 /** Three ZooKeepers with ten million znodes must fit on one machine, so the heaps are nearly full. */
 const HEAP_MIB = { base: 1000, perMillion: 430 };
 /** Without these, the collector would mark such a heap without a pause. */
@@ -46,7 +49,10 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
       const command = inCgroup(cgroup, rookeryCommand(["serve", "--config", host.config]));
       agents.push(start(command, { env: ENV, logFile: join(host.directory, "rookery.log") }));
     }
-    const isReady = async () => (await run(takeoverCommand(first, "status"), { env: ENV })).code === 0;
+    const isReady = async () => {
+      await sleep(STATUS_EVERY_MS);
+      return (await run(takeoverCommand(first, "status"), { env: ENV })).code === 0;
+    };
     await until("all copies", agents, isReady, { timeoutMs: TIMEOUT_MS });
   });
   await steps.run("the cutover", () => takeover(first, "go"));
