@@ -91,9 +91,8 @@ export function programRows({ server, java }: Toolbox): readonly Row[] {
     ),
     command(
       "digest of # B",
-      { sizes: [10, 10_000], isLinear: true },
+      { sizes: [10, 10_000], isLinear: true, alone: "ZooKeeper's tool needs the jars of its admin server" },
       ({ size }) => ["digest", `ann:${"s".repeat(size)}`],
-      ({ size }) => ["server.auth.DigestAuthenticationProvider", `ann:${"s".repeat(size)}`],
     ),
     command(
       "state of # znodes",
@@ -115,7 +114,10 @@ export function programRows({ server, java }: Toolbox): readonly Row[] {
       return ["restore-subtree", await backedUp(stage.size), "--path", STORED_PATH, "--server", address(stage)];
     }),
     command("export of # znodes", OWN, async (stage) => exportTo(await dataDirOf(stage), scratch())),
-    command("import of # znodes", OWN, async ({ size }) => ["import", await exported(size), "--data-dir", scratch()]),
+    command("import of # znodes", OWN, async ({ size }) => {
+      const source = await exported(size);
+      return ["import", source, "--without-log", "--data-dir", scratch()];
+    }),
     command("certs for # clients", { ...OWN, sizes: [1, 20] }, ({ size }) => [
       "certs",
       "--dir",
