@@ -14,7 +14,6 @@ export const SYSTEM_ZNODES: ReadonlyMap<string, Uint8Array> = new Map([
 
 /** The configuration holds nothing until the servers write theirs. Its ACL stays. */
 export function emptyConfig(config: ZkNode): void {
-  // mutation: keep-config-acl
   config.data = new Uint8Array(0);
   // Each server wrote its own values here at its start.
   for (const field of [STORED.mzxid, STORED.mtime]) config.stored.writeBigInt64BE(0n, field);

@@ -93,6 +93,7 @@ export class ZkTree {
       if (!this.sessions.has(session)) this.#deleteEphemerals(session, 0n);
     }
     for (const [path, acl] of SYSTEM_ZNODES) {
+      // mutation: keep-config-acl
       if (this.find(path) === undefined) this.put(path, emptyNode(acl));
     }
     emptyConfig(this.find(CONFIG) as ZkNode);
