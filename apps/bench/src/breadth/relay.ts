@@ -5,7 +5,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { setImmediate as nextIteration } from "node:timers/promises";
+import { setImmediate as nextIteration, setTimeout as sleep } from "node:timers/promises";
 import { FrameSplitter, Xid } from "@rookery/protocol/client";
 import { RawClient } from "@rookery/testkit/client";
 import { HOST } from "@rookery/testkit/ports";
@@ -153,11 +153,13 @@ export class Relay {
         await link.answered();
       }
       // The events that a write fires on other connections leave the server before a later reply.
-      if (links.length > 1 || busy.length === 0) await this.#barrier.exists("/");
+      if (links.length > 1) await this.#barrier.exists("/");
       await nextIteration();
       const isQuiet = links.every((link) => link.replies.isEmpty && link.requests.isEmpty);
       for (const link of links) link.deliver();
       if (wasOver && isQuiet) return;
+      // The clients wait for a timer.
+      if (isQuiet && !isOver()) await sleep(1);
     }
   }
 
