@@ -58,9 +58,12 @@ final class ClientRows {
     addTrees(rows);
     addWatches(rows);
     rows.put("connect, addAuth, exists and close, # at once", (s, unused) -> s.byCallers(caller -> {
-      try (var zk = new ZooKeeper(s.address, Stage.SESSION_TIMEOUT_MS, IGNORE)) {
+      var zk = new ZooKeeper(s.address, Stage.SESSION_TIMEOUT_MS, IGNORE);
+      try {
         zk.addAuthInfo("digest", "bob:secret".getBytes());
         zk.exists("/", false);
+      } finally {
+        zk.close();
       }
     }));
   }

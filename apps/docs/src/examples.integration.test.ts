@@ -1,8 +1,8 @@
 /** The examples of lock-in-node.md, and the README's lock. */
-import { EventEmitter, once } from "node:events";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "@rookery/client";
-import { JobQueue, jsonCodec, Locks, MultiLock, textCodec } from "@rookery/recipes";
+import { JobQueue, Locks, MultiLock, textCodec } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
 import { type Process, start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -19,7 +19,7 @@ async function open() {
   onTestFinished(() => zk.close().then(() => server.stop()));
   const locks = new Locks(zk, "/locks/invoices");
   const run = (code: string, own: Record<string, unknown>): Promise<void> => {
-    const names = { zk, locks, JobQueue, jsonCodec, Locks, MultiLock, textCodec, ...own };
+    const names = { zk, locks, Locks, MultiLock, textCodec, ...own };
     const body = `return (async () => {${code.replace(/^import .*/gm, "")}})()`;
     return new Function(...Object.keys(names), body)(...Object.values(names));
   };
@@ -124,17 +124,16 @@ it("the example of fencing sends growing tokens that fit into JSON", async () =>
 });
 
 it("the worker runs its job under the customer's lock, and finishes it after SIGTERM", async () => {
-  const { server, run } = await open();
-  await using other = await connect(server.connectString);
-  const signals = new EventEmitter();
-  const sendInvoice = vi.fn(() => {
-    signals.emit("SIGTERM");
-    return new Locks(other, "/locks/invoices").get("ann").tryAcquire();
-  });
-  await run(worker, { process: signals, sendInvoice });
-  expect(sendInvoice.mock.calls).toEqual([[{ customer: "ann", order: 17 }, { signal: expect.any(AbortSignal) }]]);
-  expect(sendInvoice).toHaveResolvedWith(undefined);
-  expect(await new JobQueue(other, "/jobs/invoices").get("order-17")).toBeUndefined();
+  const { server, zk, locks } = await open();
+  const key = locks.get("ann");
+  const lease = await key.acquire();
+  const child = startProgram(worker, server.connectString);
+  await expect.poll(async () => (await zk.exists(key.path))?.numChildren).toBe(2);
+  expect(child.stdout).toBe("");
+  child.signal("SIGTERM");
+  await lease.release();
+  expect(await child.exit()).toMatchObject({ status: 0, stdout: "sent the invoice of order 17\n", stderr: "" });
+  expect(await new JobQueue(zk, "/jobs/invoices").get("order-17")).toBeUndefined();
 });
 
 it("the example of tryAcquire works on a free key, and skips a held one", async () => {

@@ -176,6 +176,7 @@ export class Pump {
     const mayWaitLong = (inbox.length > 0 && inbox.isBlocked) || base.tree.isCold || waiting.isLong;
     if (!mayWaitLong && base.turn.nowMs - oldestMs < OVERTAKEN_AFTER_MS) return false;
     const { epoch, counter } = base.tree.applied;
+    base.stats.requests[OpCode.ping] = (base.stats.requests[OpCode.ping] as number) + 1;
     client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
     return true;
   }
