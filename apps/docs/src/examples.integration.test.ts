@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "@rookery/client";
-import { JobQueue, Locks, MultiLock, textCodec } from "@rookery/recipes";
+import { JobQueue, jsonCodec, Locks, MultiLock, textCodec } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
 import { type Process, start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -19,7 +19,7 @@ async function open() {
   onTestFinished(() => zk.close().then(() => server.stop()));
   const locks = new Locks(zk, "/locks/invoices");
   const run = (code: string, own: Record<string, unknown>): Promise<void> => {
-    const names = { zk, locks, Locks, MultiLock, textCodec, ...own };
+    const names = { zk, locks, JobQueue, jsonCodec, Locks, MultiLock, textCodec, ...own };
     const body = `return (async () => {${code.replace(/^import .*/gm, "")}})()`;
     return new Function(...Object.keys(names), body)(...Object.values(names));
   };
