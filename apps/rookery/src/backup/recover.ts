@@ -11,7 +11,7 @@ import { DEFAULT_ENGINE, idOf } from "@rookery/config/internal";
 import { publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { syncDirectory } from "@rookery/storage/internal";
-import { checkLogOwner } from "@rookery/storage-lmdb/internal";
+import { checkLogOwner, lockDirectory } from "@rookery/storage-lmdb/internal";
 import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
@@ -90,6 +90,8 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   else if (isClone) await markClone(aside);
   const head = await headOf(backup.open());
   const name = `${OLD_DATA_PREFIX}${new Date(head.takenMs).toISOString().replace(/[-:]/g, "")}`;
+  // A directory that cannot be locked could not be filled again, so its data must stay in place.
+  await (await lockDirectory(directory)).release();
   if (!existsSync(join(aside, MOVED))) await moveAside(directory, name);
   if (!isRestored(directory)) {
     const fill: Parameters<typeof fillDirectory>[2] = (engine) =>
