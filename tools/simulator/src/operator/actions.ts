@@ -139,8 +139,19 @@ function reconfigure(world: Machines): void {
   const server = chance.one(world.production);
   const isLeaving = chance.happens(0.3);
   if (!isLeaving && !world.isUp(server)) world.restart(server);
+  askReconfig(world, host, server, isLeaving ? "leaves" : chance.happens(0.3) ? "observes" : "votes");
+}
+
+/** Sends a `reconfig` to a host, if that serves clients. */
+export function askReconfig(
+  world: Machines,
+  host: number,
+  server: Machine,
+  how: "votes" | "observes" | "leaves",
+): void {
+  const isLeaving = how === "leaves";
   const request = {
-    joiningServers: isLeaving ? null : `server.${server.id}=${serverLine(server.address, chance.happens(0.3))}`,
+    joiningServers: isLeaving ? null : `server.${server.id}=${serverLine(server.address, how === "observes")}`,
     leavingServers: isLeaving ? `${server.id}` : null,
     newMembers: null,
     curConfigId: -1n,

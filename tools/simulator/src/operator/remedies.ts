@@ -4,7 +4,7 @@
  */
 import type { Member, Remedy } from "@rookery/server/internal";
 import type { Story } from "../ensembles/world.ts";
-import { withAddress } from "./actions.ts";
+import { askReconfig, withAddress } from "./actions.ts";
 import type { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
 import type { Machines } from "./machines.ts";
@@ -101,14 +101,20 @@ function isHealthy(world: Machines): boolean {
 
 /**
  * With TLS, a server tells a caller without a line nothing of its ensemble. The leader then only logs PEER_REJECTED,
- * which asks for that line. Returns how many members got it.
+ * which asks for that line, or for a `reconfig` where the lines no longer decide. Returns how many members got one.
  */
 function connectRejected(world: Machines): number {
   const { leader, leading } = world;
   if (leader === undefined || leading === undefined || !world.hasTls) return 0;
   const others = (leader.membership.ensemble?.members ?? []).map(({ sid, id = sid }) => world.withId(id));
   const rejecting = others.filter(({ file }) => !file.ids.includes(leading.id));
-  return rejecting.filter((other) => connect(world, leading, other)).length;
+  const edited = rejecting.filter((other) => connect(world, leading, other)).length;
+  if (edited > 0) return edited;
+  const lacksLeader = ({ host }: Machine) =>
+    world.member(host)?.membership.located.every(({ sid }) => sid !== leading.sid);
+  const reconfigured = others.filter((other) => world.serves(other.host) && lacksLeader(other));
+  for (const { host } of reconfigured) askReconfig(world, host, leading, "observes");
+  return reconfigured.length;
 }
 
 /**
