@@ -114,6 +114,21 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.core.promises.founders).toEqual([{ sid: 1, nonce: 101 }]);
   });
 
+  // kills mutation: observer-drops-first-step
+  it.each([
+    ["another bootstrap takes the initial members of the voters", [{ sid: 4, nonce: 401 }], FOUNDERS, false],
+    ["the voters' bootstrap completes it", [...FOUNDERS, { sid: 4, nonce: 401 }], undefined, true],
+  ])("an observer that has taken the first step of %s", (_, own, theirs, belongs) => {
+    const founders = theirs ?? own;
+    const lone = new Lone({
+      sid: 4,
+      members: ensembleOf(3, 1),
+      promises: { nonce: 401, founders: own, belongs: false },
+    });
+    lone.hear(1, hail(1, { founders, belongs: true }));
+    expect(lone.stores).toMatchObject([{ type: "promise", promises: { founders, belongs } }]);
+  });
+
   it("a bootstrap does not wait for observers, which take part without being initial members", () => {
     const cluster = new Cluster({ members: ensembleOf(3, 1) });
     cluster.start(1, 2, 3);

@@ -150,11 +150,15 @@ export class Bootstrap {
   /** An observer takes no part in the bootstrap, and learns from a voter which ensemble it follows. */
   private observe({ belongs, founders }: Hail): void {
     const { context } = this;
-    if (!belongs || founders.length === 0 || this.writing || context.promises.founders.length > 0) return;
+    const { founders: own, nonce } = context.promises;
+    // As a voter, it may have taken only the first step of a bootstrap. That names no ensemble.
+    // mutation: observer-drops-first-step
+    const isUnfinished = !context.promises.belongs && own.some((founder) => founder.nonce === nonce);
+    if (!belongs || founders.length === 0 || this.writing || (own.length > 0 && !isUnfinished)) return;
     this.writing = true;
     // The marker is gone by the next start, so the record must keep that the disk was vouched for.
     // mutation: observer-founders
-    context.persist({ founders, belongs: context.vouched }, () => {
+    context.persist({ founders, belongs: context.vouched || sameFounders(own, founders) }, () => {
       this.writing = false;
       this.settle();
     });
