@@ -197,11 +197,13 @@ export class Core {
 
   /**
    * Voters, possibly including this member, that are connected with a different disk from the one that holds their vote
-   * (§13.4). Normally empty.
+   * (§13.4). Without a leader, so is one whose replacement is unfinished. Normally empty.
    */
   get lostDisks(): readonly LostDisk[] {
     const serving = this.leader?.serving === true || this.follower?.serving === true;
-    return this.bootstrap.lost.map((sid) => ({
+    // mutation: half-replaced-is-lost
+    const replaced = serving ? [] : this.context.roster.replaced;
+    return [...new Set([...this.bootstrap.lost, ...replaced])].map((sid) => ({
       sid,
       why: serving ? (this.leader?.reconfiguring.whyNot(sid) ?? "notInLine") : "noLeader",
     }));

@@ -73,6 +73,14 @@ export class Roster {
     return this.entry.configurations.length > 1;
   }
 
+  /** Voters whose vote is being moved to a new disk. The old configuration still counts only the lost one. */
+  get replaced(): readonly number[] {
+    const [before, after] = this.entry.configurations;
+    if (before === undefined || after === undefined) return [];
+    const isMoved = (sid: number) => (nonceIn(after, sid) ?? 0) !== (nonceIn(before, sid) ?? 0);
+    return new Membership([before]).voters.filter(isMoved);
+  }
+
   get newest(): Configuration {
     return this.configurations.at(-1) as Configuration;
   }
