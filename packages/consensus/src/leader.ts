@@ -410,7 +410,10 @@ export class Leader {
       this.updateVotes(known);
       // The follower rejoined on the same connection and no longer knows how far our logs match. The next append
       // settles that. What its message reports is durable (§5.3), so it counts.
+      const hasAdvanced = (match ?? 0) > known.match;
       this.recordMatch(known, match ?? 0);
+      // mutation: rejoin-ends-snapshot
+      if (hasAdvanced) this.sending.onAdvanced(known);
       this.sending.onRejoined(known);
       return;
     }
