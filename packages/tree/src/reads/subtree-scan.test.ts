@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import { Member } from "../../test/member.ts";
+import { type Ask, Member } from "../../test/member.ts";
 import { endOf } from "../steps.ts";
 import { Scanner } from "../store/scanner.ts";
+import { hasChildrenIn } from "../znode.ts";
 import { scanningBelow } from "./subtree-scan.ts";
 
 function count({ engine }: Member, path: string, step = 1000): number {
@@ -49,5 +50,30 @@ describe("a scan below a path", () => {
     for (const _ of scanningBelow(member.engine.state, "/in", scanner, undefined, () => {})) steps++;
     // The top's children, and the parents on each side of the gap. The 400 rows fit into one step.
     expect([scan.mock.calls.length, steps]).toEqual([3, 1]);
+  });
+
+  it("holds only some of many parents at a time, and still weighs each subtree whole", async () => {
+    const member = new Member();
+    const parents = 12_000;
+    member.do({ op: "create", path: "/top" });
+    for (let first = 0; first < parents; first += 500) {
+      const asks = Array.from({ length: 500 }, (_, at) => first + at).flatMap((n): Ask[] => [
+        { op: "create", path: `/top/${n}` },
+        { op: "create", path: `/top/${n}/child`, data: Buffer.alloc(n === 7000 ? 3 : n === 11_000 ? 2 : 1) },
+      ]);
+      member.do({ op: "multi", asks });
+    }
+    await member.commit();
+    const pending = { now: 1, most: 0 };
+    const visit = (record: Uint8Array) => {
+      if (hasChildrenIn(record)) pending.most = Math.max(pending.most, ++pending.now);
+    };
+    endOf(scanningBelow(member.engine.state, "/top", new Scanner(1000), undefined, visit, () => pending.now--));
+    expect(pending).toEqual({ now: 0, most: 8192 });
+    expect(endOf(member.tree.heaviest(3))).toEqual([
+      { path: "/top", znodes: 24_001, bytes: 12_003 },
+      { path: "/top/7000", znodes: 2, bytes: 3 },
+      { path: "/top/11000", znodes: 2, bytes: 2 },
+    ]);
   });
 });

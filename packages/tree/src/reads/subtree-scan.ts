@@ -5,33 +5,51 @@
  */
 import type { StateReader } from "@rookery/storage";
 import type { Scanner } from "../store/scanner.ts";
-import { childRange, nodeKey, parentInKey, TABLE } from "../store/schema.ts";
+import { childRange, keyAfter, nodeKey, parentInKey, TABLE } from "../store/schema.ts";
 import { hasChildrenIn, idIn } from "../znode.ts";
 import { IdQueue } from "./id-queue.ts";
 
 /** Reading so many bytes of other subtrees' records takes as long as beginning another scan behind them. */
 const PASSED_BYTES_MAX = 2048;
 
+/** With so many parents whose children are still to come, the subtrees of half of them are finished first. */
+const PARENTS_MAX = 8192;
+
+type Visit<T> = (record: Uint8Array, key: Uint8Array, ofParent: T) => T;
+
 /**
- * It holds an id and a value for each znode whose children are still to come.
+ * Its memory grows with the depth of the subtree, and not with its width.
  * @param visit - Gets the value that it has returned for the znode's parent, or `ofTop`.
+ * @param leave - Gets that value when all children of the parent have been visited.
  */
 export function* scanningBelow<T>(
   state: StateReader,
   path: string,
   scanner: Scanner,
   ofTop: T,
-  visit: (record: Uint8Array, key: Uint8Array, ofParent: T) => T,
+  visit: Visit<T>,
+  leave: (ofParent: T) => void = () => {},
 ): Generator<undefined, void> {
   const top = storedIdOf(state, path);
   if (top === undefined) return;
-  const parents = new IdQueue<T>();
+  const parents = new IdQueue(leave);
   parents.push(top, ofTop);
-  let highest = top;
+  yield* scanningSubtrees(state, scanner, parents, visit);
+}
+
+function* scanningSubtrees<T>(
+  state: StateReader,
+  scanner: Scanner,
+  parents: IdQueue<T>,
+  visit: Visit<T>,
+): Generator<undefined, void> {
+  /** Where the scan has stopped for too many parents. */
+  let next: Uint8Array | undefined;
   for (let first = parents.least; first !== undefined; first = parents.least) {
-    const last = highest;
+    const last = parents.highest;
     let passedBytes = 0;
-    const range = { from: childRange(first).from, to: childRange(last).to };
+    const range = { from: next ?? childRange(first).from, to: childRange(last).to };
+    next = undefined;
     yield* scanner.rows(state, TABLE.node, range, (key, record) => {
       const parent = parentInKey(key);
       parents.dropBelow(parent);
@@ -45,10 +63,11 @@ export function* scanningBelow<T>(
       const id = idIn(record);
       if (id <= parent) throw new Error(`the state holds the id ${id} below the id ${parent}`);
       parents.push(id, value);
-      highest = Math.max(highest, id);
-      return true;
+      if (parents.size >= PARENTS_MAX) next = keyAfter(key);
+      return next === undefined;
     });
-    if (passedBytes <= PASSED_BYTES_MAX) parents.dropBelow(last + 1);
+    if (next !== undefined) yield* scanningSubtrees(state, scanner, parents.split(), visit);
+    else if (passedBytes <= PASSED_BYTES_MAX) parents.dropBelow(last + 1);
   }
 }
 

@@ -1,6 +1,5 @@
 /** Finds the heaviest subtrees and the largest znodes, for operators whose disk is nearly full. */
 import type { StateReader } from "@rookery/storage";
-import { sorting } from "../steps.ts";
 import type { Scanner } from "../store/scanner.ts";
 import { nameInKey, nodeKey, TABLE } from "../store/schema.ts";
 import { dataLengthIn, hasChildrenIn, longNameOf } from "../znode.ts";
@@ -23,26 +22,39 @@ export interface Size {
 
 /** How many levels below the root are weighed. */
 const LEVELS = 2;
-const SORTED_PER_STEP = 1000;
+
+/** A weight that is complete when no parent in its subtree has children that are still to come. */
+interface Growing {
+  readonly weight: Weight;
+  parents: number;
+}
 
 /** The heaviest znodes, among those one and two levels below the root that have children. */
 export function* weigh(state: StateReader, scanner: Scanner, count: number): Generator<undefined, Weight[]> {
-  const weights: Weight[] = [];
+  let found: Weight[] = [];
+  const heaviest = () => found.sort(heaviestFirst).slice(0, count);
   // Each parent has the weights that its children add to.
-  yield* scanningBelow<readonly Weight[]>(state, "/", scanner, [], (record, key, above) => {
+  const visit = (record: Uint8Array, key: Uint8Array, above: readonly Growing[]) => {
+    const isParent = hasChildrenIn(record);
     let group = above;
-    if (above.length < LEVELS && hasChildrenIn(record)) {
-      const weight = { path: pathOf(record, key, above[0]?.path ?? ""), znodes: 0, bytes: 0 };
-      weights.push(weight);
-      group = [weight, ...above];
+    if (above.length < LEVELS && isParent) {
+      const weight = { path: pathOf(record, key, above[0]?.weight.path ?? ""), znodes: 0, bytes: 0 };
+      group = [{ weight, parents: 0 }, ...above];
     }
-    for (const weight of group) {
-      weight.znodes++;
-      weight.bytes += dataLengthIn(record);
+    for (const growing of group) {
+      growing.weight.znodes++;
+      growing.weight.bytes += dataLengthIn(record);
+      if (isParent) growing.parents++;
     }
     return group;
+  };
+  yield* scanningBelow(state, "/", scanner, [], visit, (group) => {
+    for (const growing of group) {
+      if (--growing.parents === 0) found.push(growing.weight);
+    }
+    if (found.length > 2 * count) found = heaviest();
   });
-  return (yield* sorting(weights, heaviestFirst, SORTED_PER_STEP)).slice(0, count);
+  return heaviest();
 }
 
 /** The znodes with the most data. */
@@ -72,5 +84,5 @@ function pathOf(record: Uint8Array, key: Uint8Array, above: string): string {
 }
 
 function heaviestFirst(a: Weight, b: Weight): number {
-  return b.bytes - a.bytes || b.znodes - a.znodes;
+  return b.bytes - a.bytes || b.znodes - a.znodes || (a.path < b.path ? -1 : 1);
 }
