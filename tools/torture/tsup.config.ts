@@ -6,6 +6,8 @@ export default defineConfig({
     "large-tree": "src/large-tree/main.ts",
     size: "src/size/main.ts",
     "size-comparison": "src/size/comparison.ts",
+    shapes: "src/shapes/main.ts",
+    "shapes-bystander": "src/shapes/bystander.ts",
     churn: "src/churn/main.ts",
     age: "src/age/main.ts",
     "age-application": "src/age/application.ts",

@@ -161,6 +161,8 @@ const timed = [
   step("alone", "behaviour/rookery", 20, [...BEHAVIOUR_SUITE, ...SEMANTICS, SESSIONS, CONNECTIONS], ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
   // It bounds the rollback's pause, and needs its rate of writes.
   step("alone", "size", 60, [sources("tools/torture/src/size/"), ...BACKUP, ...TAKEOVER, ENGINE, code("server", "member/state-commits", "member/snapshots/", "member/startup/", "member/disk-space/", "member/replication/", "member/membership/"), pages("capacity")], "pnpm --filter @rookery/torture size"),
+  // Its clients must keep their connections.
+  step("alone", "shapes", 15, [sources("tools/torture/src/shapes/"), code("tree"), ENGINE], "pnpm --filter @rookery/torture shapes"),
   // It bounds the time in which seven servers start and elect.
   kubernetes("cases", "cases.sh", [code("server", "identity/")], "alone"),
 ];

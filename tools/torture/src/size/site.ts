@@ -135,7 +135,7 @@ export async function leaderOf(servers: readonly Server[]): Promise<Server> {
   return leader as Server;
 }
 
-function anonymousMib({ path }: Cgroup): number {
+export function anonymousMib({ path }: Cgroup): number {
   try {
     const [pid] = readFileSync(join(path, "cgroup.procs"), "utf8").split("\n");
     return Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0) >> 10;
