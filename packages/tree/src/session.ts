@@ -5,6 +5,6 @@ export interface TreeSession {
   timeoutMs: number;
   /** The hash of its password, if its creation had one. The digest leaves it out, because release 1.8 ignores it. */
   readonly passwordHash: Uint8Array | undefined;
-  /** The paths of the session's ephemerals. */
+  /** The paths of the session's ephemerals. The end of the session leaves them here. */
   readonly ephemerals: Set<string>;
 }

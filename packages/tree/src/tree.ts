@@ -19,6 +19,7 @@ import { endOf, Pace } from "./steps.ts";
 import { AclRegister } from "./store/acl-register.ts";
 import { BufferedStore } from "./store/buffered-store.ts";
 import { ZnodeCache } from "./store/cache.ts";
+import { ClosedSession, type PackedZnode } from "./store/closed-session.ts";
 import { Commits } from "./store/commits.ts";
 import { headerIn, Meta } from "./store/meta.ts";
 import { holds, type Prefetch, prefetch, type Wanted } from "./store/prefetch.ts";
@@ -115,6 +116,10 @@ export class Tree {
   /** The transaction that is being applied. Equal to {@link applied} between transactions. */
   private at: LogPosition;
   private holders = 0;
+  /** The work of {@link packingEphemerals}, and up to which entry the tree was applied then. */
+  private packing:
+    | { readonly index: number; readonly closed: ClosedSession; readonly steps: Iterator<undefined, void> }
+    | undefined;
   private nextNodeId = 1;
   private readonly meta: Meta;
   private readonly digests = new StateDigest();
@@ -409,6 +414,35 @@ export class Tree {
     }
   }
 
+  /**
+   * Reads the ephemerals of a session past the cache, for {@link closingInBulk} in the next transaction. The tree may be
+   * read between the steps, but nothing may be applied. Another call continues where this one was left.
+   * @internal
+   */
+  *packingEphemerals(session: TreeSession): Generator<undefined, ClosedSession> {
+    const { index } = this.applied;
+    if (this.packing?.index !== index || this.packing.closed.id !== session.id) {
+      const closed = new ClosedSession(session.id);
+      this.packing = { index, closed, steps: this.readingInto(closed, session) };
+    }
+    const { closed, steps } = this.packing;
+    while (steps.next().done !== true) yield;
+    return closed;
+  }
+
+  private *readingInto(closed: ClosedSession, { id, ephemerals }: TreeSession): Generator<undefined, void> {
+    this.settle();
+    const pace = new Pace(this.step, this);
+    for (const path of ephemerals) {
+      const node = this.cache.visit(path, nameOf(path), this.existing(parentOf(path)));
+      if (node?.exists !== true || node.owner !== id) throw new Error(`${path} is no ephemeral of its session ${id}`);
+      closed.add(node);
+      if (!pace.isStep()) continue;
+      yield;
+      this.shed();
+    }
+  }
+
   /** Whether reads of the store have lately blocked on a slow disk. Callers should {@link prefetch} then. */
   get isCold(): boolean {
     return this.store.committed.isCold === true;
@@ -496,7 +530,7 @@ export class Tree {
   ): Znode {
     const { epoch, counter } = this.at;
     const parent = this.existing(parentOf(path));
-    const name = path.slice(path.lastIndexOf("/") + 1);
+    const name = nameOf(path);
     const { key, longName } = nodeKey(parent.id, name);
     const held = this.cache.held(path);
     if (held?.exists ?? this.store.buffered(key) != null) throw new Error(`create of ${path}, which exists`);
@@ -554,12 +588,13 @@ export class Tree {
     return node;
   }
 
-  /**
-   * Whether a create or delete may go straight to the memtable. Other kinds of znodes have rows in other tables too. An
-   * object must stay while it has an uncommitted change, or carries a later proposal.
-   */
+  /** Whether a create or delete may go straight to the memtable. Other kinds of znodes have rows in other tables too. */
   private mayBeRow(kind: Kind, held: Znode | undefined): boolean {
-    if (kind !== KIND.persistent || this.store.rows.isFull) return false;
+    return kind === KIND.persistent && !this.store.rows.isFull && this.isSettled(held);
+  }
+
+  /** An object must stay while it has an uncommitted change, or carries a later proposal. */
+  private isSettled(held: Znode | undefined): boolean {
     // mutation: row-needs-settled-znode
     return held === undefined || (held.flags === 0 && (held.speculation?.index ?? 0) <= this.at.index);
   }
@@ -579,12 +614,15 @@ export class Tree {
   }
 
   deleteNode(path: string): void {
-    const { epoch, counter } = this.at;
     const node = this.existing(path, true);
-    const parent = this.existing(parentOf(path));
-    const acl = node.acl;
     if (node.numChildren !== 0) throw new Error(`delete of ${path}, which has children`);
-    this.quotas.onDeleting(node);
+    this.quotas.onDeleting(path, node.dataLength);
+    this.deleteObject(node);
+  }
+
+  private deleteObject(node: Znode): void {
+    const { path } = node;
+    const parent = this.existing(parentOf(path));
     const isRow = this.mayBeRow(node.kind, node);
     if (isRow) {
       this.digests.countRow(node, -1);
@@ -595,20 +633,64 @@ export class Tree {
       this.touch(node);
       this.commits.mark(node);
     }
-    this.touch(parent);
     node.exists = false;
     node.children = undefined;
     node.childChanges = undefined;
     node.childChangesCommitting = undefined;
-    this.nodeCount--;
-    this.dataBytes -= path.length + node.dataLength;
-    if (this.tallies.inUse) this.tallies.charge(path, -1, -node.dataLength);
     if (node.kind === KIND.ephemeral) {
       this.sessions.get(node.owner)?.ephemerals.delete(path);
       this.ephemeralCount--;
     }
+    this.unlink(path, node.name, parent, node.acl, node.dataLength, isRow);
+  }
+
+  /**
+   * Ends a session and deletes all its ephemerals. Those that the store has as they are get no object. The session's set
+   * of paths stays as it is.
+   * @param isStep - Counts a delete, and returns whether a step is full.
+   * @internal
+   */
+  *closingInBulk(session: TreeSession, isStep: () => boolean): Generator<undefined, void> {
+    const closed = yield* this.packingEphemerals(session);
+    this.packing = undefined;
+    this.closeSession(session.id);
+    this.store.close(closed);
+    const znodes = closed.znodes();
+    for (const path of session.ephemerals) {
+      const packed = znodes.next().value as PackedZnode;
+      const held = this.cache.held(path);
+      // This comes first, since it may change the znode itself, if that shows a quota's usage.
+      this.quotas.onDeleting(path, (held ?? packed).dataLength);
+      if (held === undefined || this.isSettled(held)) this.deletePacked(path, packed, held);
+      else this.deleteObject(held);
+      if (!isStep()) continue;
+      this.settle();
+      yield;
+    }
+  }
+
+  private deletePacked(path: string, packed: PackedZnode, held: Znode | undefined): void {
+    const { aclId, dataLength } = packed;
+    const parent = this.existing(parentOf(path));
+    this.digests.sum.countNode(packed, -1);
+    this.commits.markRow(parent, -1, dataLength);
+    if (held !== undefined) {
+      this.cache.forget(held);
+      held.exists = false;
+    }
+    this.ephemeralCount--;
+    this.unlink(path, nameOf(path), parent, this.acls.fetch(aclId), dataLength, true);
+  }
+
+  /** What a delete changes apart from the znode itself. */
+  private unlink(path: string, name: string, parent: Znode, acl: AclList, dataLength: number, isRow: boolean): void {
+    const { epoch, counter } = this.at;
+    this.touch(parent);
+    this.nodeCount--;
+    this.dataBytes -= path.length + dataLength;
+    if (this.tallies.inUse) this.tallies.charge(path, -1, -dataLength);
     this.acls.use(acl, -1);
-    this.children.onChanged(parent, node.name, false, isRow);
+    this.children.onChanged(parent, name, false, isRow);
     parent.writeZxid(STAT.pzxid, epoch, counter);
     this.watches.onDeleted(path, parent.path, acl, parent.acl, epoch, counter);
   }
@@ -900,6 +982,10 @@ export class Tree {
     this.creationOrders.bytesMax = cacheBytesMax * ORDERS_SHARE;
     this.listings.kept.bytesMax = replyCacheBytesMax;
   }
+}
+
+function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 export function parentOf(path: string): string {

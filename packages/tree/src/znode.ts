@@ -354,6 +354,12 @@ export function idIn(value: Uint8Array): number {
   return readId(value, 2);
 }
 
+/** The session of the ephemeral in a stored record. Undefined for other znodes. */
+export function ownerIn(value: Uint8Array): bigint | undefined {
+  if (value[1] !== KIND.ephemeral) return undefined;
+  return (BigInt(intAt(value, 18)) << 32n) | BigInt(intAt(value, 22) >>> 0);
+}
+
 export function dataLengthIn(value: Uint8Array): number {
   return intAt(value, value.length - STAT.bytes + STAT.dataLength);
 }

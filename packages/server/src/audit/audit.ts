@@ -90,30 +90,22 @@ export class Audit {
     this.pending.delete(proposal);
   }
 
-  /** Logs the deletion of an ended session's ephemerals. */
+  /**
+   * Logs the deletion of an ended session's ephemerals.
+   * @param paths - Many are read in later time slices, so they must not change.
+   */
   sessionEnds(id: bigint, paths: Iterable<string>): void {
-    const all = [...paths];
-    const session = `0x${BigInt.asUintN(64, id).toString(16)}`;
-    const writeEvent = (from: number) => {
-      for (const znode of all.slice(from, from + EPHEMERALS_PER_STEP))
-        this.log.write({
-          session,
-          user: SERVER_USER,
-          operation: "ephemeralZNodeDeletionOnSessionCloseOrExpire",
-          znode,
-          result: "success",
-        });
-    };
-    writeEvent(0);
-    if (all.length <= EPHEMERALS_PER_STEP) return;
-    this.longWork.start("keep", rest(all.length, writeEvent), () => {});
+    const steps = this.loggingEphemerals(`0x${BigInt.asUintN(64, id).toString(16)}`, paths);
+    if (steps.next().done !== true) this.longWork.start("keep", steps, () => {});
   }
-}
 
-function* rest(length: number, writeEvent: (from: number) => void): Generator<undefined, void> {
-  for (let from = EPHEMERALS_PER_STEP; from < length; from += EPHEMERALS_PER_STEP) {
-    yield;
-    writeEvent(from);
+  private *loggingEphemerals(session: string, paths: Iterable<string>): Generator<undefined, void> {
+    const operation = "ephemeralZNodeDeletionOnSessionCloseOrExpire";
+    let count = 0;
+    for (const znode of paths) {
+      if (count++ > 0 && count % EPHEMERALS_PER_STEP === 1) yield;
+      this.log.write({ session, user: SERVER_USER, operation, znode, result: "success" });
+    }
   }
 }
 

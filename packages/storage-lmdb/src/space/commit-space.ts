@@ -38,9 +38,11 @@ export function needOf(changes: readonly StateChange[], shapes: readonly TreeSha
   const inline = shapes.map(() => 0);
   let scattered = 0;
   let together = 0;
-  for (const { table, key, value } of changes) {
+  for (const change of changes) {
+    const { table, value } = change;
     counts[table] = (counts[table] as number) + 1;
     if (value === undefined) continue;
+    const { key } = change;
     const bytes = RECORD_HEADER_BYTES + key.length + value.length + CHECKSUM_BYTES;
     if (bytes <= pageBytes / 2 - INLINE_MARGIN_BYTES) {
       inline[table] = (inline[table] as number) + bytes;

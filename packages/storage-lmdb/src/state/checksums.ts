@@ -34,7 +34,10 @@ function isExtensionOf({ buffer, byteOffset, length }: Uint8Array, extended: Uin
 }
 
 /** A change as it is stored. */
-export function storedChange({ table, key, value, extendedValue }: StateChange): StoredChange {
+export function storedChange(change: StateChange): StoredChange {
+  const { table, key, value, extendedValue } = change;
+  // A commit may have millions of removals, and a copy of each would triple its memory.
+  if (value === undefined && Buffer.isBuffer(key)) return change as StoredChange;
   return { table, key: bufferOf(key), value: value && withChecksum(key, value, extendedValue) };
 }
 

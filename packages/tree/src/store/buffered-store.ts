@@ -7,8 +7,10 @@
  */
 import { Buffer } from "node:buffer";
 import type { KeyRange, PrefetchOptions, StateChange, StateReader, StateStore } from "@rookery/storage";
+import type { ClosedSession } from "./closed-session.ts";
 import { Memtable } from "./memtable.ts";
 import { TABLE } from "./schema.ts";
+import { WithoutClosed } from "./without-closed.ts";
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean | void;
 
@@ -18,7 +20,12 @@ export class BufferedStore implements StateReader {
   /** The rows that no commit holds. */
   rows = new Memtable();
   /** The rows of the commit in flight. */
-  private committing = new Memtable();
+  private committing: Memtable | undefined;
+  /** The large sessions whose end no commit holds, and those in the commit in flight. */
+  private closed: ClosedSession[] = [];
+  private closedCommitting: readonly ClosedSession[] = [];
+  /** How many ephemerals those had whose end no commit holds. */
+  closedCount = 0;
   private reader: StateReader;
 
   /**
@@ -26,7 +33,22 @@ export class BufferedStore implements StateReader {
    * of a row is a changed `Znode`.
    */
   constructor(readonly committed: StateStore) {
-    this.reader = new Layer(this.rows, committed);
+    this.reader = this.layers();
+  }
+
+  private layers(): StateReader {
+    const { rows, committing, committed } = this;
+    const closed = [...this.closedCommitting, ...this.closed];
+    // mutation: closed-rows-are-hidden
+    const stored = closed.length === 0 ? committed : new WithoutClosed(closed, committed);
+    return new Layer(rows, committing === undefined ? stored : new Layer(committing, stored));
+  }
+
+  /** Deletes the rows of all ephemerals of a session. The memtables never have such a row. */
+  close(session: ClosedSession): void {
+    this.closed.push(session);
+    this.closedCount += session.count;
+    this.reader = this.layers();
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
@@ -48,16 +70,21 @@ export class BufferedStore implements StateReader {
   /** What the memtables have for the key of a znode: its value, null for a tombstone, or undefined. */
   buffered(key: Uint8Array): Uint8Array | null | undefined {
     const value = this.rows.get(key);
-    return value === undefined ? this.committing.get(key) : value;
+    return value === undefined ? this.committing?.get(key) : value;
   }
 
-  /** Begins a commit with the rows that were written until now, and returns them in key order, one part per step. */
+  /** Begins a commit with the rows that were written or deleted until now, and returns them, one part per step. */
   *taking(step: number): Generator<undefined, StateChange[]> {
-    const { rows } = this;
+    const { rows, closed } = this;
     this.committing = rows;
     this.rows = new Memtable(rows.usedBytes + (rows.usedBytes >>> 2));
-    this.reader = new Layer(this.rows, new Layer(rows, this.committed));
+    this.closedCommitting = closed;
+    this.closed = [];
+    this.closedCount = 0;
+    this.reader = this.layers();
     const changes: StateChange[] = [];
+    // These go first, since a row with the same key is newer.
+    for (const session of closed) yield* session.removing(changes);
     for (let at = 0; at < rows.count; at++) {
       // An engine may keep these buffers, and a view would keep the whole memtable alive.
       const value = rows.valueAt(at) ?? undefined;
@@ -69,8 +96,9 @@ export class BufferedStore implements StateReader {
 
   /** The engine has the commit. Must be called before any of its znodes leaves the cache. */
   endCommit(): void {
-    this.committing = new Memtable();
-    this.reader = new Layer(this.rows, this.committed);
+    this.committing = undefined;
+    this.closedCommitting = [];
+    this.reader = this.layers();
   }
 }
 

@@ -52,12 +52,12 @@ export class Commits {
 
   /** How many changed znodes no commit holds or is writing. */
   get dirtyCount(): number {
-    return this.dirtyNodes.length + this.store.rows.count;
+    return this.dirtyNodes.length + this.store.rows.count + this.store.closedCount;
   }
 
   /** How many of them a replay of the log may have to read from the store. */
   get dirtyStoredCount(): number {
-    return this.dirtyNodes.length + this.store.rows.hidingCount;
+    return this.dirtyNodes.length + this.store.rows.hidingCount + this.store.closedCount;
   }
 
   get dirtyObjectCount(): number {

@@ -38,7 +38,7 @@ export class Digest {
   }
 
   /** Adds (`sign` 1) or subtracts (−1) the hash that {@link hashNode} last found for a znode. */
-  countNode({ hashHigh, hashLow }: Znode, sign: 1 | -1): void {
+  countNode({ hashHigh, hashLow }: Pick<Znode, "hashHigh" | "hashLow">, sign: 1 | -1): void {
     this.move(hashHigh, hashLow, sign);
   }
 

@@ -3,9 +3,10 @@
  * disk.
  */
 
+import type { TreeSession } from "../session.ts";
 import { STALL_BYTES } from "../steps.ts";
 import { parentOf, type Tree } from "../tree.ts";
-import { pathsToClose } from "../writes/apply.ts";
+import { closedInBulk, pathsToClose } from "../writes/apply.ts";
 import { type Operation, sessionIdOf, type Transaction } from "../writes/transaction.ts";
 
 /** This many znodes are changed in one time slice even if they wait for the disk. */
@@ -19,8 +20,12 @@ const LOOKUPS_PER_STEP = 10_000;
  */
 export function fetchInTurns(tree: Tree, transaction: Transaction): Iterator<undefined, void> | undefined {
   const { change } = transaction;
-  if (change.type === "closeSession")
-    return begin(tree, withParents(pathsToClose(tree, sessionIdOf(transaction), change.paths)));
+  if (change.type === "closeSession") {
+    const id = sessionIdOf(transaction);
+    const large = closedInBulk(tree, id, change.paths);
+    if (large !== undefined) return packing(tree, large);
+    return begin(tree, withParents(pathsToClose(tree, id, change.paths)));
+  }
   return change.type === "multi" && change.operations.length > FEW
     ? begin(tree, changedBy(change.operations))
     : undefined;
@@ -29,6 +34,10 @@ export function fetchInTurns(tree: Tree, transaction: Transaction): Iterator<und
 /** Whether a session's ephemerals are too many, or too slow to read, for one time slice. */
 export function isLongClose(tree: Tree, paths: Iterable<string> & { readonly size: number }): boolean {
   return paths.size > tree.step || (paths.size > FEW && begin(tree, withParents(paths)) !== undefined);
+}
+
+function* packing(tree: Tree, session: TreeSession): Generator<undefined, void> {
+  yield* tree.packingEphemerals(session);
 }
 
 function begin(tree: Tree, paths: Iterable<string>): Iterator<undefined, void> | undefined {

@@ -5,7 +5,8 @@
  */
 import { OpCode } from "@rookery/protocol/client";
 import type { LogPosition } from "@rookery/storage";
-import { Pace } from "../steps.ts";
+import type { TreeSession } from "../session.ts";
+import { endOf, Pace } from "../steps.ts";
 import type { Tree } from "../tree.ts";
 import { KIND, STAT, type Znode } from "../znode.ts";
 import { countedBy } from "./quotas.ts";
@@ -76,7 +77,7 @@ export function applyInTurns(
   }
   begin(tree, position, transaction);
   return change.type === "closeSession"
-    ? closingSession(tree, sessionIdOf(transaction), change.paths)
+    ? closingAndFinishing(tree, sessionIdOf(transaction), change.paths)
     : applying(tree, transaction, results);
 }
 
@@ -170,7 +171,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       tree.createSession(sessionIdOf(transaction), change.timeoutMs, change.passwordHash);
       return;
     case "closeSession":
-      closeSession(tree, sessionIdOf(transaction), change.paths);
+      endOf(closing(tree, sessionIdOf(transaction), change.paths));
       return;
     case "format":
       if (change.fromMs === undefined) tree.setFormat(change.format);
@@ -241,26 +242,35 @@ function applyOperation(
   }
 }
 
-function closeSession(tree: Tree, id: bigint, named: readonly string[]): void {
-  for (const path of pathsToClose(tree, id, named)) deleteOwn(tree, id, path);
-  tree.closeSession(id);
+function* closingAndFinishing(tree: Tree, id: bigint, named: readonly string[]): Generator<undefined, void> {
+  yield* closing(tree, id, named);
+  tree.finish();
 }
 
-function* closingSession(tree: Tree, id: bigint, named: readonly string[]): Generator<undefined, void> {
+/** The session ends first, so its set of paths stays as it is for whoever is still going over it. */
+function* closing(tree: Tree, id: bigint, named: readonly string[]): Generator<undefined, void> {
   const isStep = paceOf(tree);
-  for (const path of pathsToClose(tree, id, named)) {
+  const large = closedInBulk(tree, id, named);
+  if (large !== undefined) return yield* tree.closingInBulk(large, isStep);
+  const paths = pathsToClose(tree, id, named);
+  tree.closeSession(id);
+  for (const path of paths) {
     deleteOwn(tree, id, path);
     if (!isStep()) continue;
     tree.rest();
     yield;
   }
-  tree.closeSession(id);
-  tree.finish();
+}
+
+/** The session, if the close deletes all its ephemerals, and they are more than one step handles. */
+export function closedInBulk(tree: Tree, id: bigint, named: readonly string[]): TreeSession | undefined {
+  const session = tree.sessions.get(id);
+  return named.length === 0 && (session?.ephemerals.size ?? 0) > tree.step ? session : undefined;
 }
 
 /**
  * If no path is named, there were too many for a record. All ephemerals of the session then go. They
- * are the same on every member, and in the same order. Each may be deleted while a loop goes over them.
+ * are the same on every member.
  */
 export function pathsToClose(tree: Tree, id: bigint, named: readonly string[]): Iterable<string> {
   return named.length > 0 ? named : (tree.sessions.get(id)?.ephemerals ?? []);

@@ -86,10 +86,10 @@ export class Quotas {
     if (this.limits.size !== 0) this.charge(node.path, 1, node.dataLength);
   }
 
-  onDeleting(node: Znode): void {
-    const limited = limitedBy(node.path, LIMITS);
+  onDeleting(path: string, dataLength: number): void {
+    const limited = limitedBy(path, LIMITS);
     if (limited !== undefined && this.limits.delete(keyOf(limited))) this.limited.delete(limited);
-    if (this.limits.size !== 0) this.charge(node.path, -1, -node.dataLength);
+    if (this.limits.size !== 0) this.charge(path, -1, -dataLength);
   }
 
   onDataSet(node: Znode, grown: number): void {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";
+import type { MemberContext } from "../context.ts";
 import { type Condition, Health } from "./health.ts";
 
 const WELL: Condition = {
@@ -195,5 +196,50 @@ describe("the leader of an ensemble with one voter, whose state commit hangs", (
     for (let xid = 1; xid <= 10; xid++) await cluster.ask(writer, requests.create(xid, `/n${xid}`));
     await cluster.until(() => !cluster.member(1).role.health.follows);
     expect(reader.closed).toBe(closed);
+  });
+});
+
+describe("the close of a session that takes longer than syncLimit", () => {
+  /** Each step of a transaction, and of its fetch, takes 200 ms. */
+  function slowDown({ longWork, runtime, turn }: MemberContext): void {
+    const start = longWork.start.bind(longWork);
+    longWork.start = (lane, steps, done, ...rest) => {
+      if (lane !== "fetch" && lane !== "apply") return start(lane, steps, done, ...rest);
+      const takeStep = () => {
+        const step = steps.next();
+        if (step.done === true) done(step.value);
+        else runtime.after(200, () => turn.run(takeStep));
+      };
+      runtime.after(200, () => turn.run(takeStep));
+    };
+  }
+
+  // kills mutation: begun-is-no-lag
+  // kills mutation: close-begins-in-time
+  it("costs no connection, and reads wait before they would be stale", async () => {
+    const cluster = await Cluster.start({ ports: { bounds: { step: 1 } } });
+    const { leader } = cluster;
+    const owner = await cluster.open(leader, { timeoutMs: 20_000 });
+    const ephemerals = Array.from({ length: 30 }, (_, at) => requests.create(at + 1, `/e${at}`, "", 1));
+    await cluster.ask(owner, ...ephemerals);
+    const sids = [leader, ...cluster.followers];
+    const readers: ClusterClient[] = [];
+    for (const sid of sids) {
+      readers.push(await cluster.open(sid, { timeoutMs: 20_000 }));
+      slowDown(cluster.member(sid).base);
+    }
+    const [reader] = readers as [ClusterClient];
+    owner.send(requests.close(99));
+    await cluster.advance(1000);
+    reader.send(requests.exists(1, "/e0"));
+    await cluster.settle();
+    expect(reader.take()).toEqual(["1: ok"]);
+    // That is syncLimit, and reading the ephemerals takes six seconds.
+    await cluster.advance(4000);
+    reader.send(requests.exists(2, "/e29"));
+    await cluster.until(() => sids.every((sid) => cluster.member(sid).base.tree.ephemeralCount === 0));
+    await cluster.advance(500);
+    expect(reader.take()).toEqual(["2: error -101"]);
+    expect([cluster.leader, ...readers.map(({ closed }) => closed)]).toEqual([leader, "", "", ""]);
   });
 });

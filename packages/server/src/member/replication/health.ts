@@ -120,6 +120,11 @@ export class Health {
     return this.state.ms <= this.limits.syncMs;
   }
 
+  /** Whether half of the time is over for which the state may lag. */
+  get isFallingBehind(): boolean {
+    return 2 * this.state.ms > this.limits.syncMs;
+  }
+
   /**
    * Whether prefetches have made no progress for `syncLimit`. Heartbeats and pings go on meanwhile, so no peer or
    * client notices that.

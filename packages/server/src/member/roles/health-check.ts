@@ -26,7 +26,9 @@ export function checkHealth(
     durable: core.durable,
     flushingBytes: core.flushingBytes,
     committed: core.leaderCommit,
-    applied: tree.applied.index,
+    // No read sees the state before a transaction that has begun, and it takes as long on the other servers.
+    // mutation: begun-is-no-lag
+    applied: tree.busy ? tree.applied.index + 1 : tree.applied.index,
     committingMs,
     prefetching,
   });

@@ -66,6 +66,11 @@ export class Role {
     return !this.base.isEnding && !this.base.isDraining && ((this.hasLeader && !this.isBehind) || this.isReadOnly);
   }
 
+  /** Whether {@link isBehind} will soon hold, unless the next entry is begun. */
+  get isFallingBehind(): boolean {
+    return this.health.isFallingBehind && !this.leadsWithoutFollowers;
+  }
+
   /** The member's mode, as ZooKeeper names it in reports. */
   get mode(): "standalone" | "leader" | "follower" | "observer" | "read-only" {
     if (this.base.options.ensemble === undefined) return "standalone";
