@@ -67,9 +67,10 @@ export class WithoutClosed implements StateReader {
           rows = 0;
           return visit(key, value) !== false && --left > 0;
         }
-        if (rows++ === 0) first = Buffer.from(key).toString("latin1");
+        const text = Buffer.from(key).toString("latin1");
+        if (rows++ === 0) first = text;
         const goesOn = onSkipped?.(key) !== false;
-        const last = rows === 1 ? this.stretches.get(first) : undefined;
+        const last = this.stretches.get(text);
         if (last !== undefined) {
           if (goesOn && Buffer.compare(keyAfter(last), to) < 0) from = keyAfter(last);
           return false;

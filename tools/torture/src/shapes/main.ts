@@ -19,6 +19,7 @@ const FLAGS = {
   parents: wholeNumber("that share the ephemerals", 1, 1, 1e7),
   servers: wholeNumber("in the ensemble", 1, 1, 5),
   "memory-mib": wholeNumber("of each server", 1024, 256, 1 << 20),
+  scattered: whether("creates the names in no order"),
   audit: whether("writes an audit log"),
 };
 

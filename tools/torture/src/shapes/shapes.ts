@@ -12,6 +12,7 @@ import type { Stage } from "./stage.ts";
 const TOP = "/shape";
 const DATA = Buffer.alloc(DATA_BYTES, "v");
 const BATCHES_IN_FLIGHT = 2;
+const SESSION_MS = 40_000;
 /** The default of `znode.container.maxPerMinute`. */
 const COLLECTED_PER_MINUTE = 10_000;
 const COLLECTION_MS_MAX = 180_000;
@@ -22,34 +23,38 @@ export interface Size {
   readonly znodes: number;
   /** How many parents share the ephemerals. */
   readonly parents: number;
+  /** The order of the names is not that of their creation. */
+  readonly scattered: boolean;
 }
 
 export const SHAPES = { ephemerals, children, expired };
 
-async function ephemerals(stage: Stage, { znodes, parents }: Size): Promise<void> {
+async function ephemerals(stage: Stage, { znodes, parents, scattered }: Size): Promise<void> {
   const { address, port } = stage.server;
-  const owner = await connect(address, { sessionTimeoutMs: 40_000 });
+  let owner = await connect(address, { sessionTimeoutMs: SESSION_MS });
   const parentOf = (znode: number) => `${TOP}/service-${znode % parents}`;
-  const pathOf = (znode: number) => `${parentOf(znode)}/${nameOf(znode)}`;
+  const pathOf = (znode: number) => `${parentOf(znode)}/${nameOf(znode, scattered)}`;
   await owner.create(TOP);
   await stage.step("create", async () => {
     await fill(owner, parents, parentOf);
     await fill(owner, znodes, pathOf, { mode: "ephemeral" });
   });
   await owner.create(`${parentOf(0)}/stays`);
+  // A client that waits longer than its timeout for a server gives its session up.
+  const session = owner.detach();
   await stage.restart();
-  await owner.sync().catch(() => owner.sync());
+  owner = await connect(address, { sessionTimeoutMs: SESSION_MS, session });
   await stage.step("getEphemerals", async () => expectCount((await owner.getEphemerals()).length, znodes));
   await stage.step("dump", async () => expectNames(await fourLetterWord(port, "dump", TIMEOUT_MS), znodes));
   await stage.step("admin dump", async () => expectNames(await stage.get("/commands/dump"), znodes));
   await stage.step("admin sessions", async () => expectNames(await stage.get("/commands/sessions"), znodes));
   await stage.step("console", () => stage.get("/console/api/sessions"));
+  const expectClosed = async (other: Client) => {
+    expectCount(await other.getAllChildrenNumber(TOP), parents + 1);
+    expectCount((await other.getChildren(parentOf(0))).children.length, 1);
+    expectCount(await countInPages(other, parentOf(0)), 1);
+  };
   await withClient(address, async (other) => {
-    const expectClosed = async () => {
-      expectCount(await other.getAllChildrenNumber(TOP), parents + 1);
-      expectCount((await other.getChildren(parentOf(0))).children.length, 1);
-      expectCount(await countInPages(other, parentOf(0)), 1);
-    };
     await stage.step("close", async () => {
       void owner.close();
       for (let left = 2; left > 0; await sleep(10)) {
@@ -61,17 +66,16 @@ async function ephemerals(stage: Stage, { znodes, parents }: Size): Promise<void
         demand(left !== 1, "a client has seen half of the close");
       }
     });
-    await stage.step("after the close", () => Promise.all([expectClosed(), sleep(SETTLING_MS)]));
-    await stage.restart();
-    await other.sync().catch(() => other.sync());
-    await expectClosed();
+    await stage.step("after the close", () => Promise.all([expectClosed(other), sleep(SETTLING_MS)]));
   });
+  await stage.restart();
+  await withClient(address, expectClosed);
 }
 
-function children(stage: Stage, { znodes }: Size): Promise<void> {
+function children(stage: Stage, { znodes, scattered }: Size): Promise<void> {
   return withClient(stage.server.address, async (client) => {
     await client.create(TOP);
-    await stage.step("create", () => fill(client, znodes, (znode) => `${TOP}/${nameOf(znode)}`));
+    await stage.step("create", () => fill(client, znodes, (znode) => `${TOP}/${nameOf(znode, scattered)}`));
     await stage.step("stat", async () => expectCount((await client.exists(TOP))?.numChildren, znodes));
     await stage.step("getChildren", async () => expectCount((await client.getChildren(TOP)).children.length, znodes));
     await stage.step("pages", async () => expectCount(await countInPages(client, TOP), znodes));
@@ -126,9 +130,9 @@ async function countInPages(client: Client, path: string): Promise<number> {
   return count;
 }
 
-/** The order of the names is not that of their creation. */
-function nameOf(znode: number): string {
-  return `instance-${(Math.imul(znode, 0x9e3779b1) >>> 0).toString(16)}`;
+function nameOf(znode: number, isScattered: boolean): string {
+  const number = isScattered ? Math.imul(znode, 0x9e3779b1) >>> 0 : znode;
+  return `instance-${`${number}`.padStart(10, "0")}`;
 }
 
 function expectNames(text: string, expected: number): void {
