@@ -652,7 +652,6 @@ export class Tree {
    */
   *closingInBulk(session: TreeSession, isStep: () => boolean): Generator<undefined, void> {
     const closed = yield* this.packingEphemerals(session);
-    this.packing = undefined;
     this.closeSession(session.id);
     this.store.close(closed);
     const znodes = closed.znodes();
@@ -667,6 +666,12 @@ export class Tree {
       this.settle();
       yield;
     }
+    this.packing = undefined;
+  }
+
+  /** @internal Whether a large session's ephemerals are being read or deleted. Nothing else is applied meanwhile. */
+  get isClosingInBulk(): boolean {
+    return this.packing !== undefined;
   }
 
   private deletePacked(path: string, packed: PackedZnode, held: Znode | undefined): void {

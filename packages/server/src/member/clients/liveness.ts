@@ -101,7 +101,10 @@ export class Liveness {
   private checkProgress(client: Client, { timeoutMs }: ServerSession, elapsedMs: number): string | undefined {
     const { inbox, waiting, outbox, vitals } = client;
     const oldest = waiting.peek() ?? inbox.at(0);
-    vitals.countOldest(oldest, outbox.awaitsReader || this.connections.memory.isTight, elapsedMs);
+    // A close takes as long as its session is large, and every write waits for it.
+    // mutation: close-excuses-waits
+    const isExcused = outbox.awaitsReader || this.connections.memory.isTight || this.base.tree.isClosingInBulk;
+    vitals.countOldest(oldest, isExcused, elapsedMs);
     const scanMs = waiting.isLong ? STUCK_MS_PER_ZNODE * this.base.tree.nodeCount : 0;
     if (vitals.oldestMs <= Math.max(STUCK_MS_MIN, 2 * timeoutMs) + scanMs) return undefined;
     const fields = { opcode: oldest?.opcode, waitedMs: Math.round(vitals.oldestMs), dispatched: waiting.length };

@@ -242,4 +242,21 @@ describe("the close of a session that takes longer than syncLimit", () => {
     expect(reader.take()).toEqual(["2: error -101"]);
     expect([cluster.leader, ...readers.map(({ closed }) => closed)]).toEqual([leader, "", "", ""]);
   });
+
+  // kills mutation: close-excuses-waits
+  it("keeps the connection of a write that waits for it for more than a minute", async () => {
+    const cluster = await Cluster.start({ voters: 1, ports: { bounds: { step: 1 } } });
+    const owner = await cluster.open(1, { timeoutMs: 20_000 });
+    const writer = await cluster.open(1, { timeoutMs: 20_000 });
+    await cluster.ask(owner, ...Array.from({ length: 200 }, (_, at) => requests.create(at + 1, `/e${at}`, "", 1)));
+    slowDown(cluster.member(1).base);
+    owner.send(requests.close(999));
+    await cluster.advance(1000);
+    writer.send(requests.create(1, "/new"));
+    for (let seconds = 0; seconds < 100; seconds += 5) {
+      writer.send(requests.ping());
+      await cluster.advance(5000);
+    }
+    expect([writer.closed, cluster.member(1).base.tree.find("/new")?.path]).toEqual(["", "/new"]);
+  });
 });
