@@ -32,6 +32,7 @@ export { readBlocks } from "./format.ts";
 export { importSpooled, installTree, replaceTree } from "./import.ts";
 export { firstEpoch } from "./incarnation.ts";
 export { isSuccessor } from "./lineage.ts";
+export { prefetched } from "./prefetched.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked } from "./restore.ts";
 export type { OnProgress } from "./share.ts";

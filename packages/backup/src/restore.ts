@@ -96,7 +96,7 @@ export async function restore(
   }
   if (first.hasDiscardedTail !== true) await tail.finish(first.name);
   const { last } = engine.log;
-  await replay(engine, last.index);
+  await replay(engine, last.index, false, () => onProgress(0));
   const intent = isClone ? "clone" : replaces ? "replace" : "unsaid";
   // mutation: restore-needs-intent
   if (intent === "unsaid" && hasSeveralMembers(engine)) throw withoutIntent(head.clusterId);
@@ -252,7 +252,7 @@ class Tail {
     // mutation: restore-applies-as-it-goes
     if (this.#unappliedBytes < UNAPPLIED_BYTES_MAX) return;
     this.#unappliedBytes = 0;
-    await replay(this.#engine, index);
+    await replay(this.#engine, index, false, () => this.#onProgress(0));
     await log.trim(index);
   }
 

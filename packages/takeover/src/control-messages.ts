@@ -30,6 +30,8 @@ export type Command =
       readonly id: string;
       readonly servers: readonly number[];
       readonly early: readonly number[];
+      /** Missing in a command of 1.8. */
+      readonly pause?: PlannedPause;
     }
   /**
    * All members give their votes back with their logs. `why` is set if they have turned back from the `go` with this
@@ -40,6 +42,15 @@ export type Command =
   | { readonly kind: "stay"; readonly id: string; readonly why: string }
   /** ZooKeeper's old files are removed, and the members accept no more commands. */
   | { readonly kind: "finish"; readonly id: string };
+
+/** What the operator was told before a rollback, in milliseconds. Each server checks it against its test load. */
+export interface PlannedPause {
+  readonly ms: number;
+  /** The duration of a test load on a host for which `ms` holds. */
+  readonly testLoadMs: number;
+  /** A longer pause may expire a session. Missing if there is none, or if the operator accepts that. */
+  readonly msMax?: number | undefined;
+}
 
 export type Prepare = Extract<Command, { kind: "prepare" }>;
 export type Go = Extract<Command, { kind: "go" }>;
@@ -60,6 +71,8 @@ export interface Status {
   readonly checksLinks?: boolean | undefined;
   /** In the stage `preparing`: whether ZooKeeper is known to load its snapshot. */
   readonly isProved?: boolean | undefined;
+  /** Once it is: the pause of the rollback, by the time that the test load took here. */
+  readonly pauseMs?: number | undefined;
   /** Always true. A server of 1.8 asks for the entries that its copy lacks only where this is set. */
   readonly relays?: boolean | undefined;
   readonly missing?: Missing | undefined;
@@ -116,7 +129,7 @@ export interface Answer {
 export interface Sessions {
   /** How many sessions have each timeout, the shortest first. */
   readonly timeouts: readonly (readonly [ms: number, count: number])[];
-  /** Some of those with the shortest timeouts. */
+  /** Some of those with the shortest timeouts, by the aliases in this member's reports. Empty for a copy. */
   readonly shortest: readonly (readonly [id: string, ms: number])[];
 }
 
@@ -151,8 +164,16 @@ export const OVERDUE = "the command timed out after ten minutes";
 const TIMEOUTS_MAX = 100;
 const SHORTEST_MAX = 10;
 
-export function sessionsOf(all: Iterable<{ readonly id: bigint; readonly timeoutMs: number }>): Sessions {
-  const sorted = [...all].sort((a, b) => a.timeoutMs - b.timeoutMs);
+export interface OpenSession {
+  readonly id: bigint;
+  readonly timeoutMs: number;
+  readonly ephemerals?: Iterable<string> | undefined;
+}
+
+/** Leaves out the takeover's own sessions, which are renewed if they expire. They own only control znodes. */
+export function sessionsOf(all: Iterable<OpenSession>): Sessions {
+  const isOwn = ({ ephemerals: [first] = [] }: OpenSession) => first?.startsWith(`${CONTROL_PATH}/`) === true;
+  const sorted = [...all].filter((one) => !isOwn(one)).sort((a, b) => a.timeoutMs - b.timeoutMs);
   const timeouts: [number, number][] = [];
   for (const { timeoutMs } of sorted) {
     const last = timeouts.at(-1);
@@ -319,9 +340,18 @@ export function silenceOf(status: Status | undefined): string {
  * About how long no write is acknowledged on a rollback, in milliseconds. A JVM starts, loads the tree, and writes a
  * snapshot once it leads. The measurements are from `tools/interop/takeover`, where three servers share two cores.
  */
-export function pauseOfReturn({ znodes, stateBytes }: Pick<Answer, "znodes" | "stateBytes">, isEarly: boolean): number {
+export function pauseOfReturn(
+  { znodes, stateBytes }: Pick<Answer, "znodes" | "stateBytes">,
+  isEarly: boolean,
+): PlannedPause {
   const millions = Math.max(znodes / 1e6, stateBytes / 400e6);
-  return Math.round(isEarly ? 5000 + 8000 * millions : 8000 + 20_000 * millions);
+  const testLoadMs = Math.round(3000 + 20_000 * millions);
+  return { ms: 5000 + (isEarly ? Math.round(8000 * millions) : testLoadMs), testLoadMs };
+}
+
+/** The pause grows as the test load has, on a slow or busy host. */
+export function measuredPause(planned: PlannedPause, testLoadMs: number): number {
+  return Math.round(planned.ms * Math.max(1, testLoadMs / planned.testLoadMs));
 }
 
 function votes(servers: readonly Voter[], id: number): boolean {

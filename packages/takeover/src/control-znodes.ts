@@ -26,6 +26,9 @@ const SERVER = "server-";
  */
 const ENTRIES = `${CONTROL_PATH}/entries-`;
 
+/** The path prefix of the ephemeral of an operator's command. */
+const OPERATOR = `${CONTROL_PATH}/operator-`;
+
 const CALL = { timeoutMs: 2000 };
 
 interface Seen {
@@ -160,6 +163,11 @@ export class ControlZnodes {
   /** Asks all servers to publish their state. Resolves to the zxid of this question. */
   async ask(): Promise<string> {
     return hex((await this.client.set(QUESTION, "", CALL)).mzxid);
+  }
+
+  /** Marks this session as one of the takeover's own, as a status does that of a server. */
+  async markSession(): Promise<void> {
+    await this.client.create(OPERATOR, "", { ...CALL, mode: "ephemeral", sequential: true, acl: this.#acl });
   }
 
   async sync(): Promise<void> {

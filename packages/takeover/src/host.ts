@@ -58,6 +58,8 @@ export interface OldServer {
    * awaited.
    */
   isUp?(): Promise<boolean>;
+  /** How much of its snapshot a starting server has read. 0 if it reads none, or if that cannot be seen. */
+  loadedBytes?(): Promise<number>;
   /**
    * Runs a test load: starts the same JVM on a copy of this snapshot, with its own directories and ports. Rejects if it
    * never serves.
@@ -170,7 +172,11 @@ export interface MemberFacts {
   readonly zxid: bigint;
   readonly znodes: number;
   readonly connections: number;
-  readonly sessions: Iterable<{ readonly id: bigint; readonly timeoutMs: number }>;
+  readonly sessions: Iterable<{
+    readonly id: bigint;
+    readonly timeoutMs: number;
+    readonly ephemerals?: Iterable<string>;
+  }>;
 }
 
 export interface Host extends Disks, Network {

@@ -12,8 +12,17 @@ export const SETTINGS = {
   members: [1, 2, 3].map((sid) => ({ sid, role: "participant", host: `host-${sid}`, clientPort: 2181 })),
 } as unknown as Settings;
 
-/** Operations without a reply succeed. Undefined if the task still runs after `runMs`. */
-export function runFor<T>(runMs: number, agent: AgentState, task: Task<T>, replies: Replies): { value: T } | undefined {
+/**
+ * Operations without a reply succeed. Undefined if the task still runs after `runMs`.
+ * @param durations - Of the operations that take more than a millisecond.
+ */
+export function runFor<T>(
+  runMs: number,
+  agent: AgentState,
+  task: Task<T>,
+  replies: Replies,
+  durations: Partial<Record<keyof Operations, number>> = {},
+): { value: T } | undefined {
   const machine = machineOf(agent, task);
   const resultOf = (id: number, name: keyof Operations, args: readonly unknown[]): Event => {
     try {
@@ -29,7 +38,10 @@ export function runFor<T>(runMs: number, agent: AgentState, task: Task<T>, repli
       if (effect.type === "throw") throw effect.error;
       const { id } = effect;
       if (effect.type === "call")
-        due.push({ nowMs: next.nowMs + 1, event: resultOf(id, effect.call.name, effect.call.args) });
+        due.push({
+          nowMs: next.nowMs + (durations[effect.call.name] ?? 1),
+          event: resultOf(id, effect.call.name, effect.call.args),
+        });
       if (effect.type === "startTimer")
         due.push({ nowMs: next.nowMs + effect.ms, event: { type: "done", id, value: undefined } });
     }

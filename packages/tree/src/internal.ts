@@ -31,6 +31,7 @@ export {
   sessionOfRow,
   znodeReader,
 } from "./store/stored.ts";
+export { wantedByTransaction, withParent } from "./store/wanted.ts";
 export {
   CONFIG_PATH,
   configLinesIn,

@@ -266,7 +266,12 @@ def refusals():
         expect(third.server() == ("Rookery", "observer"), "the server that became an observer is one")
         ensemble[1].takeover("release", code=1, says="Use `rookery takeover return`")
         short = connect(ensemble.addresses, 4)
-        ensemble[1].takeover("return", code=1, says=rf"(?s)may expire: {short.client_id[0]:#x} \(4 s\).*--anyway")
+        short.create("/short", ephemeral=True)
+        refusal = ensemble[1].takeover("return", code=1, says=r"(?s)1 session may expire: 0x\w+ \(4 s\).*--anyway")
+        # The password follows from the id, so reports show an alias.
+        alias = re.search(r"may expire: (0x\w+)", refusal)[1]
+        expect(alias != f"{short.client_id[0]:#x}", "the id of the session is not shown")
+        expect(re.search(rf"{alias}:\s+/short", word(ensemble.leader().port, "dump")), "the leader knows the session by that alias")
         back(ensemble)
         expect(client.retry(client.exists, "/later"), "the data is there")
         close(short), close(client)

@@ -64,6 +64,11 @@ export class PoweredDisk {
     await run("losetup", ["--direct-io=on", device.trim()]);
   }
 
+  /** Gives the volume's free space back to the disk that has its image. */
+  async trim(): Promise<void> {
+    await run("fstrim", [this.directory]);
+  }
+
   /** Flushes what the harness itself has written. */
   async flush(): Promise<void> {
     await run("sync", ["--file-system", this.directory]);

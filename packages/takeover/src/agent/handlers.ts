@@ -119,6 +119,7 @@ function zooKeeperHandlers({ host }: Context) {
     findZooKeeper: async () => (await host.old.find())?.launch,
     isZooKeeperRunning: () => host.old.isRunning(),
     isZooKeeperUp: () => host.old.isUp?.() ?? false,
+    loadedBytes: () => host.old.loadedBytes?.() ?? 0,
     stopZooKeeper: (mayRefuse) => host.old.stop(mayRefuse),
     canStartZooKeeper: (launch) => host.old.canStart(launch),
     startZooKeeper(launch, logsFailure) {
@@ -216,7 +217,8 @@ function copyHandlers({ host, agent }: Context, held: SharedResources) {
     examineCopy: (srvr) => findingsOf(host, srvr, opened(held.control).client, opened(held.engine).state),
     describeCopy: (base) => ({
       clusterId: identityOf(host.settings, base).clusterId,
-      sessions: sessionsOf(copy().tree.sessions.values()),
+      // A session's password follows from its id, and a copy has no aliases.
+      sessions: { ...sessionsOf(copy().tree.sessions.values()), shortest: [] },
     }),
     async beginRepair(applied, problem) {
       repair = await GapRepair.begin(host.settings, copy(), applied);

@@ -5,7 +5,7 @@
  * election.
  */
 
-import { applyEpochStart, replay } from "@rookery/backup/internal";
+import { applyEpochStart, prefetched, replay } from "@rookery/backup/internal";
 import { OpCode } from "@rookery/protocol/client";
 import { type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { EPOCH_START } from "@rookery/storage/internal";
@@ -87,23 +87,25 @@ export class LiveCopy {
     return this.#inTurn(async () => {
       const { tree } = this;
       if (this.#engine.space !== "ok") throw refusal("there is not enough disk space for the copy. Free some.");
-      const batch = new Batch(this.#engine.log.last);
+      const read: ZkTransaction[] = [];
+      let bytes = 0;
       try {
         // mutation: copy-only-applied
         for await (const transaction of staleOnGap(this.#tail.read(applied))) {
-          this.#apply(batch, transaction);
-          if (batch.isFull) break;
+          read.push(transaction);
+          bytes += transaction.body.length;
+          if (isFull(read.length, bytes)) break;
         }
       } finally {
         // A record that the server is still writing ends the batch with an error.
-        await batch.appendTo(this.#engine, tree.applied.index);
+        await this.#applyAll(read);
       }
       const isMuch = tree.dirtyCount >= COMMIT.znodes || tree.dirtyBytes >= COMMIT.bytes;
       if (isMuch || nowMs >= this.#committedMs + COMMIT.ms) {
         this.#committedMs = nowMs;
         await this.#commit();
       }
-      return batch.isFull;
+      return isFull(read.length, bytes);
     });
   }
 
@@ -141,6 +143,17 @@ export class LiveCopy {
     const turn = this.#busy.then(act);
     this.#busy = turn.catch(() => {});
     return turn;
+  }
+
+  async #applyAll(transactions: readonly ZkTransaction[]): Promise<void> {
+    const batch = new Batch(this.#engine.log.last);
+    try {
+      for await (const slice of prefetched(this.tree, transactions, (one) => [fromZooKeeper(one).transaction])) {
+        for (const transaction of slice) this.#apply(batch, transaction);
+      }
+    } finally {
+      await batch.appendTo(this.#engine, this.tree.applied.index);
+    }
   }
 
   #apply(batch: Batch, from: ZkTransaction): void {
@@ -223,6 +236,10 @@ export async function appendRest(engine: StorageEngine, tail: LogTail, epoch: nu
   await batch.appendTo(engine, committed);
 }
 
+function isFull(entries: number, bytes: number): boolean {
+  return entries >= BATCH.entries || bytes >= BATCH.bytes;
+}
+
 /** The entries of one append. */
 class Batch {
   readonly #entries: LogEntry[] = [];
@@ -234,7 +251,7 @@ class Batch {
   }
 
   get isFull(): boolean {
-    return this.#entries.length >= BATCH.entries || this.#bytes >= BATCH.bytes;
+    return isFull(this.#entries.length, this.#bytes);
   }
 
   /** Returns the new entries, and the digest that ZooKeeper has written. */

@@ -39,6 +39,9 @@ export class AgentState implements Observed {
   readonly copy: CopyProgress = { applied: 0n, caughtUpMs: 0, isImporting: false };
   /** The index of the snapshot that ZooKeeper is known to load. */
   snapshotIndex: number | undefined;
+  /** How long ZooKeeper took for that snapshot: in the test load, and up to the barrier. 0 where it has not run. */
+  testLoadMs = 0;
+  earlyLoadMs = 0;
   /**
    * `return --here` has found ZooKeeper serving without this server. That quorum holds every acknowledged write, and
    * shares a server with every later one, so even a disk that never got its vote may go back.
@@ -51,6 +54,8 @@ export class AgentState implements Observed {
   answer: Answer | undefined;
   /** While a rollback is prepared: whether ZooKeeper is known to load the snapshot. */
   isProved: boolean | undefined;
+  /** Once it is: the pause to expect, by the time that the test load took. */
+  pauseMs: number | undefined;
   /**
    * The rollback for which the client ports were closed. It outlasts a restart of the member, so that they close only
    * once.
@@ -114,7 +119,7 @@ export class AgentState implements Observed {
 
   /** Publishes this server's status, and records the other hosts' addresses. */
   *publish(stage: Status["stage"], command: string | undefined, view: View, timeoutMs?: number): Task<void> {
-    const { id, problem, answer, isProved, missing } = this;
+    const { id, problem, answer, isProved, pauseMs, missing } = this;
     const { checksLinks } = this.capabilities;
     const address = ownAddress(this.settings);
     const status = {
@@ -126,6 +131,7 @@ export class AgentState implements Observed {
       answer,
       checksLinks,
       isProved,
+      pauseMs,
       relays: true,
       missing,
     };

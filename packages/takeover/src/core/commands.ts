@@ -94,13 +94,14 @@ export function planReturn(survey: Survey, options: ReturnOptions): Prepare | un
   if (early.length < wanted.length)
     say("All servers keep their client ports open until the switch, since fewer cannot hold all clients.");
   const facts = answers.get(leader) as Answer;
-  const pauseMs = pauseOfReturn(facts, early.length > 0);
+  const pause = pauseOfReturn(facts, early.length > 0);
+  const { sessions } = facts;
   const meanwhile =
     early.length === 0
       ? ""
       : ` Before that, server ${early.join(" and ")} send their clients to the others while ZooKeeper loads the data.`;
   say(
-    `With ${count(facts.znodes, "znode")}, writes will pause for about ${Math.ceil(pauseMs / 1000)} s, and longer on a busy host.${meanwhile}`,
+    `With ${count(facts.znodes, "znode")}, writes will pause for about ${Math.ceil(pause.ms / 1000)} s, and longer on a busy host.${meanwhile}`,
   );
   const byHand = present.filter((id) => answers.get(id)?.canStart !== true);
   if (byHand.length > 0) say(`You must start ZooKeeper on server ${byHand.join(", ")} when this command asks for it.`);
@@ -109,24 +110,28 @@ export function planReturn(survey: Survey, options: ReturnOptions): Prepare | un
     say(
       `note There is no test load on server ${untried.join(", ")}. Only the settings are checked there. In a pod, see takeover.testLoadSidecar.`,
     );
-  const limitMs = pauseMs + RECONNECT_MS;
-  const short = sessionsBelow(facts.sessions, limitMs);
-  const named = facts.sessions.shortest.filter(([, ms]) => ms < limitMs).map(([id, ms]) => `${id} (${ms / 1000} s)`);
+  const limitMs = pause.ms + RECONNECT_MS;
+  const short = sessionsBelow(sessions, limitMs);
+  const named = sessions.shortest.filter(([, ms]) => ms < limitMs).map(([id, ms]) => `${id} (${ms / 1000} s)`);
   const isCrowded = early.length > 0 && !earlyServersHoldAll(answers, early);
   if (isCrowded) {
     say(
       "Sessions may expire: maxClientCnxns or maxCnxns would reject some clients until the last ZooKeeper has started. Raise the limit in zoo.cfg.",
     );
   }
-  if (short === 0 && !isCrowded) say(`All ${count(sessionsBelow(facts.sessions), "session")} have longer timeouts.`);
+  if (short === 0 && !isCrowded) say(`All ${count(sessionsBelow(sessions), "session")} have longer timeouts.`);
   else if (short > 0)
-    say(`${count(short, "session")} may expire: ${named.join(", ")}${short > named.length ? " …" : ""}`);
+    say(
+      `${count(short, "session")} may expire: ${named.join(", ")}${short > named.length ? " …" : ""}. The ids are the aliases in the reports of server ${leader}.`,
+    );
   if (options.dryRun === true) return undefined;
   if ((short > 0 || isCrowded) && options.anyway !== true)
     throw refusal(
       `Nothing was changed. Raise ${short > 0 ? "their timeouts" : "the limit"}, or proceed with --anyway.`,
     );
-  return { kind: "prepare", id: survey.id, servers: present, early };
+  const shortestMs = options.anyway === true ? undefined : sessions.timeouts[0]?.[0];
+  const msMax = shortestMs === undefined ? undefined : shortestMs - RECONNECT_MS;
+  return { kind: "prepare", id: survey.id, servers: present, early, pause: { ...pause, msMax } };
 }
 
 export function answersTo({ statuses }: View, ids: readonly number[], question: string): ReadonlyMap<number, Answer> {

@@ -6,6 +6,7 @@
 import { idOf, localAddress, serversOf } from "../settings.ts";
 import { codeOf, interruption, messageOf } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
+import { RECONNECT_MS } from "./commands.ts";
 import { ignoringFailure, perform, type Task } from "./machine.ts";
 import { noWriteText, type Side } from "./remedies.ts";
 import { MANUAL_START_MS, reclaim, startAndAwait } from "./zookeeper-start.ts";
@@ -54,9 +55,21 @@ function hasServedLast(side: Side, { record }: AgentState, command: string | und
 }
 
 /**
+ * Ends when the servers on which ZooKeeper has started early serve, and after `limitMs` at the latest. ZooKeeper opens
+ * its client port before it loads its data. Until another server accepts them, all clients would end up waiting there.
+ */
+export function* awaitEarlyServers(agent: AgentState, limitMs: number): Task<void> {
+  for (const endMs = agent.nowMs + limitMs; agent.nowMs < endMs && !agent.isStopping; ) {
+    if ((yield* sideWithQuorum(agent)) === "ZooKeeper") return yield* agent.pause(RECONNECT_MS);
+    yield* agent.pause(POLL_MS);
+  }
+}
+
+/**
  * The end of a rollback. Ends in the stage `returned`, or in `taken` if ZooKeeper has formed no quorum and has not used
  * the vote. If ZooKeeper uses the vote just as it is stopped, the stage stays `returning`, and begins again.
- * @param loadMs - How long ZooKeeper took to start here. Other hosts may take that much longer.
+ * @param loadMs - How long ZooKeeper took to load the data here. Other hosts may take that much longer, and a new
+ *   leader writes all of it to a snapshot before it serves.
  */
 export function* confirmRollback(agent: AgentState, loadMs: number): Task<void> {
   const isByHand = !(yield* agent.canStartZooKeeper());

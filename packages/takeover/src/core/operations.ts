@@ -59,6 +59,7 @@ interface ZooKeeperOperations {
   findZooKeeper(): Launch | undefined;
   isZooKeeperRunning(): boolean;
   isZooKeeperUp(): boolean;
+  loadedBytes(): number;
   stopZooKeeper(mayRefuse: boolean): void;
   canStartZooKeeper(launch: Launch | undefined): boolean;
   /** @param logsFailure - Whether to log a failed start, for a caller that does not wait for it. */

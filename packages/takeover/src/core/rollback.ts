@@ -6,12 +6,10 @@ import type { TakeoverRecord } from "../agent/stage-file.ts";
 import { isStandalone } from "../settings.ts";
 import { interruption, refusal } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
+import { LoadWatch, STALLED } from "./load-watch.ts";
 import { perform, type Task } from "./machine.ts";
 import { liftFence } from "./take-vote.ts";
 import { reclaim } from "./zookeeper-start.ts";
-
-/** How long the client ports stay closed while waiting for ZooKeeper to load. */
-const LOAD_MS = 600_000;
 
 /** Whoever sets this also performs `cancelSnapshot`. */
 export interface Cancellation {
@@ -32,8 +30,10 @@ export function* prepare(agent: AgentState, cancellation = NEVER): Task<void> {
   if (cancellation.isCancelled) throw interruption();
   try {
     const index = yield* perform("writeSnapshot", agent.record);
+    const beganMs = agent.nowMs;
     // mutation: test-load
     yield* perform("proveLoad", agent.record);
+    agent.testLoadMs = agent.nowMs - beganMs;
     agent.snapshotIndex = index;
   } catch (error) {
     yield* perform("unpinLog");
@@ -51,21 +51,24 @@ export function* loadEarly(agent: AgentState, cancellation = NEVER): Task<void> 
   yield* perform("unblock");
   const isOwnStart = yield* agent.canStartZooKeeper();
   if (isOwnStart) yield* perform("startZooKeeper", agent.record.launch, false);
+  const beganMs = agent.nowMs;
   let hasRun = false;
-  for (const endMs = agent.nowMs + LOAD_MS; !(yield* perform("awaitBarrier", 1000)); ) {
+  for (const load = new LoadWatch(agent); !(yield* perform("awaitBarrier", 1000)); ) {
     if (cancellation.isCancelled) throw interruption();
     const failure = isOwnStart ? yield* perform("startFailure") : undefined;
     if (failure !== undefined) throw refusal(`ZooKeeper did not start: ${failure}.`);
     const runs = yield* perform("isZooKeeperRunning");
     if (hasRun && !runs) throw refusal("ZooKeeper exited while loading the data. See its log.");
-    if (agent.nowMs > endMs) throw refusal("ZooKeeper has not loaded the data within ten minutes.");
+    if (yield* load.hasStalled()) throw refusal(`ZooKeeper did not start: ${STALLED}.`);
     hasRun = runs;
   }
+  agent.earlyLoadMs = agent.nowMs - beganMs;
 }
 
 /** Undoes a preparation, also after a crash. The member's ports must be closed if ZooKeeper was started. */
 export function* abandon(agent: AgentState): Task<void> {
   agent.snapshotIndex = undefined;
+  [agent.testLoadMs, agent.earlyLoadMs] = [0, 0];
   yield* perform("unpinLog");
   if (!(yield* perform("areOldFilesAside"))) return;
   // Stop the process first. The fence stays open until then, so after a crash this step is repeated.

@@ -3,9 +3,17 @@
  * rollback.
  */
 import { isCoordinationError } from "@rookery/client";
-import { areProved, type Command, isOverdue, OVERDUE, type Prepare, type View } from "../control-messages.ts";
+import {
+  areProved,
+  type Command,
+  isOverdue,
+  measuredPause,
+  OVERDUE,
+  type Prepare,
+  type View,
+} from "../control-messages.ts";
 import { isQuorum, localAddress, serversOf } from "../settings.ts";
-import { hex, interruption, messageOf } from "../takeover-error.ts";
+import { hex, interruption, messageOf, refusal } from "../takeover-error.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
 import { doesZooKeeperServe } from "./blank-voter.ts";
 import { CONFIRM_MS, deadlineOn, OUTVOTED_MS, recordTurnBack, sideWithQuorum } from "./confirmation.ts";
@@ -35,6 +43,8 @@ const RECONNECT_MS = 2500;
  * full snapshot.
  */
 const PROPAGATION_MS = { leader: 80, others: 130 };
+/** The early servers may take so many times the expected pause, before ZooKeeper is started on the others too. */
+const HEAD_START_FACTOR = 2;
 /** How often the other hosts are asked whether a ZooKeeper server runs there. */
 const ZOOKEEPER_CHECK_MS = 30_000;
 
@@ -45,7 +55,8 @@ export type ServeOutcome =
   | { readonly next: "restart" }
   /** `why` is set if no command has asked for it. */
   | { readonly next: "release"; readonly why?: string }
-  | { readonly next: "return"; readonly command: string; readonly why?: string };
+  /** `headStartMs` is how long this host may wait for the servers on which ZooKeeper has started early. */
+  | { readonly next: "return"; readonly command: string; readonly why?: string; readonly headStartMs?: number };
 
 interface Preparation {
   readonly command: Prepare;
@@ -111,7 +122,7 @@ export class ServingStage {
       return { next: "end" };
     } finally {
       if (this.#preparation !== undefined) yield* cancel(this.#preparation);
-      agent.isProved = undefined;
+      [agent.isProved, agent.pauseMs] = [undefined, undefined];
     }
   }
 
@@ -121,7 +132,7 @@ export class ServingStage {
   *#abortPreparation(preparation: Preparation): Task<number> {
     yield* cancel(preparation);
     yield* perform("scaleConnectionLimits", 1);
-    [this.#preparation, this.#agent.isProved] = [undefined, undefined];
+    [this.#preparation, this.#agent.isProved, this.#agent.pauseMs] = [undefined, undefined, undefined];
     yield* abandon(this.#agent);
     return 0;
   }
@@ -156,7 +167,7 @@ export class ServingStage {
       yield* this.#stay(view, command.id);
     else if (command?.kind === "return" && isPromised) {
       yield* agent.pause((yield* perform("memberMode")) === "leader" ? PROPAGATION_MS.leader : PROPAGATION_MS.others);
-      return { next: "return", command: command.id };
+      return { next: "return", command: command.id, headStartMs: this.#headStartMs() };
     }
     // mutation: follow-uncommanded-return
     if (command !== undefined && isPromised && !isServing && (yield* this.#haveOthersReturned(command)))
@@ -186,6 +197,12 @@ export class ServingStage {
     yield* agent.publish(stage, command?.id, view);
     if (state === undefined && isServing) yield* this.#guard();
     return state === undefined && isServing ? POLL_MS : POLL_MS_BUSY;
+  }
+
+  #headStartMs(): number {
+    const { id, pauseMs = 0 } = this.#agent;
+    const early = this.#preparation?.command.early ?? [];
+    return early.length === 0 || early.includes(id) ? 0 : HEAD_START_FACTOR * pauseMs;
   }
 
   /** Rookery must have a quorum, so that the write cannot go through ZooKeeper. */
@@ -369,6 +386,7 @@ export class ServingStage {
     yield* agent.reread();
     yield* perform("commitMember");
     yield* prepare(agent, preparation);
+    agent.pauseMs = checkedPause(preparation.command, agent.testLoadMs);
     agent.isProved = true;
     const isEarly = preparation.command.early.includes(agent.id) && (yield* perform("canMakeBarrier"));
     // Every server waits: once it is prepared, it returns its vote alone if it is cut off.
@@ -446,6 +464,18 @@ export class ServingStage {
     this.#guardedMs = nowMs;
     yield* perform("warnOfZooKeepers");
   }
+}
+
+/** @throws {@link TakeoverError} `REFUSED` if the test load shows that a session may not outlast the pause. */
+function checkedPause({ pause }: Prepare, testLoadMs: number): number | undefined {
+  if (pause === undefined) return undefined;
+  const ms = measuredPause(pause, testLoadMs);
+  // mutation: refuse-measured-pause
+  if (ms <= (pause.msMax ?? ms)) return ms;
+  throw refusal(
+    `The test load took ${Math.ceil(testLoadMs / 1000)} s, so writes would pause for about ${Math.ceil(ms / 1000)} s, and sessions may expire. ` +
+      "Try again when the host is less busy, raise their timeouts, or proceed with --anyway.",
+  );
 }
 
 /** Cancels a preparation, and waits for its task to end. */

@@ -12,7 +12,13 @@ import {
   refusalOfMembers,
   refuseStops,
 } from "./blank-voter.ts";
-import { confirmRelease, confirmRollback, reportThroughOthers, sideWithQuorum } from "./confirmation.ts";
+import {
+  awaitEarlyServers,
+  confirmRelease,
+  confirmRollback,
+  reportThroughOthers,
+  sideWithQuorum,
+} from "./confirmation.ts";
 import { FollowingStage } from "./following.ts";
 import { ignoringFailure, perform, type Task } from "./machine.ts";
 import { abandon, giveBack } from "./rollback.ts";
@@ -385,7 +391,7 @@ function* runMember(agent: AgentState): Task<number | undefined> {
     yield* release(agent);
     yield* perform("say", "The vote is ZooKeeper's again. Rookery follows it.");
     if (!(yield* agent.canStartZooKeeper())) yield* ignoringFailure(reportReleased(agent));
-  } else if (outcome.next === "return") yield* rollBack(agent, outcome.command, outcome.why);
+  } else if (outcome.next === "return") yield* rollBack(agent, outcome.command, outcome.why, outcome.headStartMs);
   else if (outcome.next !== "finish") yield* abandon(agent);
   return outcome.next === "end" || outcome.next === "finish" ? yield* perform("awaitMember") : undefined;
 }
@@ -419,10 +425,10 @@ function* reportReleased(agent: AgentState): Task<void> {
 }
 
 /** @param why - Set if the vote turns back without a command that asks for it. */
-function* rollBack(agent: AgentState, command: string, why?: string): Task<void> {
+function* rollBack(agent: AgentState, command: string, why?: string, headStartMs = 0): Task<void> {
   if (why !== undefined) yield* perform("say", `${why} The vote goes back to ZooKeeper.`);
   try {
-    yield* handOver(agent, { doneWith: command, problem: why });
+    yield* handOver(agent, { doneWith: command, problem: why }, headStartMs);
   } catch (error) {
     // A write that has failed may still have reached the disk.
     const written = yield* perform("readRecord");
@@ -445,8 +451,10 @@ function* resumeHandOver(agent: AgentState): Task<void> {
  * Gives the vote to ZooKeeper. If ZooKeeper does not come to serve, and has not used the vote, the member gets it
  * again.
  */
-function* handOver(agent: AgentState, change: Partial<TakeoverRecord> = {}): Task<void> {
+function* handOver(agent: AgentState, change: Partial<TakeoverRecord> = {}, headStartMs = 0): Task<void> {
   yield* giveBack(agent, change);
+  // mutation: early-servers-first
+  if (headStartMs > 0 && (yield* agent.canStartZooKeeper())) yield* awaitEarlyServers(agent, headStartMs);
   // mutation: await-zookeeper
   if (!(yield* seesStart(agent))) {
     yield* startZooKeeper(agent);
@@ -465,5 +473,7 @@ function* handOver(agent: AgentState, change: Partial<TakeoverRecord> = {}): Tas
     yield* ignoringFailure(agent.write({ problem: messageOf(error) }));
     throw refusal(`${messageOf(error)} Fix that, and run \`rookery serve\` here again: it starts ZooKeeper.`);
   }
-  yield* confirmRollback(agent, agent.nowMs - beganMs);
+  // mutation: confirm-after-whole-load
+  const loadMs = agent.nowMs - beganMs + Math.max(agent.testLoadMs, agent.earlyLoadMs);
+  yield* confirmRollback(agent, loadMs);
 }

@@ -7,15 +7,13 @@
 import { localAddress } from "../settings.ts";
 import { interruption, TakeoverError } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
+import { LoadWatch, STALLED } from "./load-watch.ts";
 import { perform, type Task } from "./machine.ts";
 import { liftFence, startZooKeeper } from "./take-vote.ts";
 
 const ATTEMPTS = 3;
 const POLL_MS = 250;
-/**
- * How long ZooKeeper may take to load its data, and how long a start command may take until this host sees the process.
- */
-const LOAD_MS = 600_000;
+/** How long a start command may take until this host sees the process. */
 const APPEAR_MS = 120_000;
 /** How long an operator may take to start ZooKeeper here, and then on a majority. */
 export const MANUAL_START_MS = 60_000;
@@ -82,6 +80,7 @@ function* startOnce(agent: AgentState): Task<string | undefined> {
   if (isOwnStart) yield* perform("startZooKeeper", launch, false);
   else yield* startZooKeeper(agent);
   const beganMs = agent.nowMs;
+  const load = new LoadWatch(agent);
   for (let hasRun = false; ; ) {
     const failure = isOwnStart ? yield* perform("startFailure") : undefined;
     if (failure !== undefined) return failure;
@@ -95,8 +94,10 @@ function* startOnce(agent: AgentState): Task<string | undefined> {
     const [srvr] = handedOver === undefined ? yield* perform("askSrvr", [localAddress(agent.settings)]) : [];
     if (srvr !== undefined) return undefined;
     hasRun = runs;
-    const limitMs = isVisible(agent) && !runs ? (canStart ? APPEAR_MS : MANUAL_START_MS) : LOAD_MS;
-    if (agent.nowMs - beganMs > limitMs) throw notStarted(`it was not up within ${limitMs / 1000} s`);
+    const appearMs = canStart ? APPEAR_MS : MANUAL_START_MS;
+    if (isVisible(agent) && !runs && agent.nowMs - beganMs > appearMs)
+      throw notStarted(`it was not up within ${appearMs / 1000} s`);
+    if (yield* load.hasStalled()) throw notStarted(STALLED);
     yield* agent.pause(POLL_MS);
     if (agent.isStopping) throw interruption();
   }

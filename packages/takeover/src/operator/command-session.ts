@@ -31,7 +31,7 @@ export class CommandSession {
   /** One address for each server. `addresses` may have two addresses of one server. */
   readonly eachOnce: readonly string[];
   /** A command gives up when nothing has changed for so long. The servers continue. */
-  readonly idleTimeoutMs: number;
+  idleTimeoutMs: number;
   #addresses: readonly string[];
 
   constructor(

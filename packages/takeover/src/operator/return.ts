@@ -22,6 +22,7 @@ export async function giveBack(
     throw refusal("The takeover is being finished. After that, use `--here` on each stopped server.");
   if ((await whoServes(session.host, session.addresses)) !== "Rookery")
     throw refusal("The ensemble is ZooKeeper's. Votes that were taken go back with `rookery takeover release`.");
+  await session.withRetries(() => session.control.markSession());
   const { view, question } = await session.ask(present);
   if (view.commandZxid !== commandZxid) return giveBack(session, options);
   const command = planReturn({ settings, present, view, question, id: randomUUID(), say }, options);
@@ -39,7 +40,18 @@ async function watchReturn(
   const endpoints = servers.flatMap((one) =>
     first.statuses.has(one) ? [[one, first.statuses.get(one)?.address as string] as const] : [],
   );
+  const facts = first.statuses.get(servers[0] ?? 0)?.answer ?? { znodes: 0, stateBytes: 0 };
+  const { idleTimeoutMs } = session;
+  const planned = first.command?.kind === "prepare" ? first.command.pause : undefined;
+  let expectedMs = planned?.ms ?? 0;
+  const startMs = () => 10 * Math.max(expectedMs, pauseOfReturn(facts, false).ms);
   const isDecided = async ({ command, statuses }: View) => {
+    const measuredMs = Math.max(0, ...[...statuses.values()].map((one) => (one.order === id && one.pauseMs) || 0));
+    if (Math.ceil(measuredMs / 1000) > Math.ceil(expectedMs / 1000))
+      say(`By the test load, writes will pause for about ${Math.ceil(measuredMs / 1000)} s.`);
+    expectedMs = Math.max(expectedMs, measuredMs);
+    // The members may stop before this command reads their decision. No server answers then until ZooKeeper serves.
+    session.idleTimeoutMs = idleTimeoutMs + 2 * expectedMs;
     if (command?.kind !== "prepare") return true;
     // Prepared servers that are cut off return alone. Their statuses disappear, and the command is unchanged.
     const isAnyGone = servers.some((one) => !statuses.has(one));
@@ -63,10 +75,7 @@ async function watchReturn(
     });
     await refuseStay(session, view);
     say("All members stop. Start ZooKeeper now wherever Rookery cannot.");
-    const endMs =
-      performance.now() +
-      session.idleTimeoutMs +
-      10 * pauseOfReturn(first.statuses.get(servers[0] ?? 0)?.answer ?? { znodes: 0, stateBytes: 0 }, false);
+    const endMs = performance.now() + idleTimeoutMs + startMs();
     for (let left = endpoints; left.length > 0; await sleep(4 * POLL_MS, undefined, { signal: session.signal })) {
       const all = await Promise.all(left.map(([, address]) => srvrOf(session.host, address)));
       for (const [at, [one]] of left.entries()) {

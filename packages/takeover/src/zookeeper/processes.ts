@@ -12,10 +12,10 @@ const SUPERVISORS = /^(supervisord|runsv|s6-supervise|supervise|daemon|circusd)$
 /** Linux appends this to the path of a file that was removed. */
 const DELETED = / \(deleted\)$/;
 /**
- * How many descriptors are searched for jars. The JVM opens its jars before any client connects, and a server may have
- * thousands of sockets.
+ * How many descriptors are searched for jars and snapshots. The JVM opens them before any client connects, and a
+ * server may have thousands of sockets.
  */
-const JAR_DESCRIPTORS_MAX = 512;
+const EARLY_DESCRIPTORS_MAX = 512;
 
 /** The pids of the servers whose `dataDir` is this directory. An embedded server is not found, and so never killed. */
 export async function serversOn(dataDir: string): Promise<readonly number[]> {
@@ -68,10 +68,19 @@ export async function describeProcess(pid: number): Promise<OldProcess | undefin
   const isFirst = /^NSpid:.*\s1$/m.test(status) || /^(tini|dumb-init|docker-init)$/.test(parentName);
   const above = SUPERVISORS.test(parentName) ? parentName : isFirst ? "the runtime of its container" : undefined;
   const supervisor = unit?.restarts === true ? `systemd (${unit.name})` : above;
-  const missing = missingFiles(launch, await openFiles(pid, JAR_DESCRIPTORS_MAX));
+  const missing = missingFiles(launch, await openFiles(pid, EARLY_DESCRIPTORS_MAX));
   // A process that has ended meanwhile has given only a part of this.
   if ((await textOf(`/proc/${pid}/cmdline`)) === "") return undefined;
   return { pid, launch, supervisor, maySignal: maySignal(pid), missing };
+}
+
+/** How far the process has read or written the snapshot that it has open. 0 if there is none. */
+export async function snapshotOffsetOf(pid: number): Promise<number> {
+  for (const [descriptor, target] of await openDescriptors(pid, EARLY_DESCRIPTORS_MAX)) {
+    if (!basename(target).startsWith("snapshot.")) continue;
+    return Number(/^pos:\s*(\d+)/m.exec(await textOf(`/proc/${pid}/fdinfo/${descriptor}`))?.[1] ?? 0);
+  }
+  return 0;
 }
 
 /** False also for a zombie process. */
@@ -83,9 +92,16 @@ export async function isAlive(pid: number): Promise<boolean> {
 
 /** The paths of a process's open files, as far as their descriptors are below `bound`. */
 async function openFiles(pid: number, bound = Number.POSITIVE_INFINITY): Promise<readonly string[]> {
+  return [...(await openDescriptors(pid, bound)).values()];
+}
+
+async function openDescriptors(pid: number, bound: number): Promise<ReadonlyMap<string, string>> {
   const descriptors = (await readdir(`/proc/${pid}/fd`).catch(() => [])).filter((name) => Number(name) < bound);
-  const targets = descriptors.map((name) => readlink(`/proc/${pid}/fd/${name}`).catch(() => ""));
-  return (await Promise.all(targets)).map((target) => target.replace(DELETED, ""));
+  const entries = descriptors.map(async (name) => {
+    const target = await readlink(`/proc/${pid}/fd/${name}`).catch(() => "");
+    return [name, target.replace(DELETED, "")] as const;
+  });
+  return new Map(await Promise.all(entries));
 }
 
 function maySignal(pid: number): boolean {

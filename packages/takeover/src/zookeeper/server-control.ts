@@ -16,7 +16,7 @@ import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import { logDirectory } from "./fence.ts";
 import { withInstalledJava } from "./installation.ts";
 import { withFlags } from "./launch.ts";
-import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
+import { describeProcess, isAlive, isOpenInJava, serversOn, snapshotOffsetOf } from "./processes.ts";
 import { sidecarRunner } from "./sidecar.ts";
 import { processRunner, testLoad } from "./test-load.ts";
 
@@ -93,6 +93,10 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
         line !== undefined &&
         accepts({ host: isEveryAddress(line.host) ? "127.0.0.1" : line.host, port: line.electionPort })
       );
+    },
+    async loadedBytes() {
+      const [pid] = await serversOn(settings().dataDir);
+      return pid === undefined ? 0 : snapshotOffsetOf(pid);
     },
     tryLoad: (launch, snapshot, signal, client) =>
       testLoad(

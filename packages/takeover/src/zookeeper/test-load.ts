@@ -13,12 +13,13 @@ import { ask } from "@rookery/protocol/internal";
 import { startProgram } from "@rookery/server/internal";
 import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files/internal";
 import type { Launch } from "../agent/stage-file.ts";
+import { STALL_MS, STALLED } from "../core/load-watch.ts";
 import type { Loaded, TestClient } from "../host.ts";
 import { formatHostPort, type HostPort } from "../settings.ts";
 import { messageOf, refusal } from "../takeover-error.ts";
 import { configPathOf, testLoadConfigOf, testLoadLaunchOf } from "./launch.ts";
+import { snapshotOffsetOf } from "./processes.ts";
 
-const LOAD_MS = 600_000;
 const POLL_MS = 100;
 const ANSWER_MS = 2000;
 const SESSION_MS = 60_000;
@@ -40,6 +41,8 @@ export interface TestLoadRunner {
 interface TestLoadServer {
   /** Undefined while it runs. */
   ending(): Promise<{ readonly how: string; readonly output: string } | undefined>;
+  /** Its position in the snapshot, which it first reads and then writes. */
+  offset?(): Promise<number>;
   stop(): Promise<void>;
 }
 
@@ -89,7 +92,7 @@ export async function testLoad(
     await writeFile(join(directory, "zoo.draft"), testLoadConfigOf(config, directory, plain, secure), "latin1");
     await rename(join(directory, "zoo.draft"), join(directory, "zoo.cfg"));
     server = runner.start(directory);
-    for (const endMs = performance.now() + LOAD_MS; ; await sleep(POLL_MS, undefined, { signal })) {
+    for (let moved = { offset: 0, atMs: performance.now() }; ; await sleep(POLL_MS, undefined, { signal })) {
       const srvr = await ask(plain, "srvr", { timeoutMs: ANSWER_MS }).catch(() => "");
       const [, count] = /^Node count: (\d+)$/m.exec(srvr) ?? [];
       if (count !== undefined) {
@@ -105,8 +108,10 @@ export async function testLoad(
       const ending = await server.ending();
       if (ending !== undefined)
         throw refusal(`In the test load, ZooKeeper exited with ${ending.how}${quote(lastErrorIn(ending.output))}`);
-      if (performance.now() > endMs)
-        throw refusal("In the test load, ZooKeeper did not load the data within ten minutes.");
+      const offset = (await server.offset?.()) ?? 0;
+      if (offset !== moved.offset) moved = { offset, atMs: performance.now() };
+      if (performance.now() - moved.atMs > STALL_MS)
+        throw refusal(`In the test load, ZooKeeper did not start: ${STALLED}.`);
     }
   } finally {
     await server?.stop();
@@ -151,6 +156,11 @@ class Jvm implements TestLoadServer {
 
   async ending(): ReturnType<TestLoadServer["ending"]> {
     return this.#end === undefined ? undefined : { how: this.#end, output: this.#output };
+  }
+
+  async offset(): Promise<number> {
+    const { pid } = this.#child;
+    return pid === undefined ? 0 : snapshotOffsetOf(pid);
   }
 
   async stop(): Promise<void> {

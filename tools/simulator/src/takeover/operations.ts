@@ -80,6 +80,7 @@ function zooKeeperHandlers({ host }: Program) {
     findZooKeeper: () => zooKeeper.process && LAUNCH,
     isZooKeeperRunning: () => zooKeeper.process !== undefined,
     isZooKeeperUp: () => !world.isStandalone && zooKeeper.server !== undefined,
+    loadedBytes: () => 0,
     stopZooKeeper(mayRefuse) {
       if (mayRefuse && zooKeeper.process !== undefined && host.hasFault("ZooKeeper", "stop"))
         throw new TakeoverError("REFUSED", "ZooKeeper is still running, since takeover.stopCommand has failed.");

@@ -12,8 +12,8 @@ export const EPHEMERALS = "/ephemerals";
 const SESSIONS = 20;
 /** Of ephemerals, and of watches. */
 export const HELD = 2000;
-/** While so many writes wait, no more are begun. */
-const IN_FLIGHT_MAX = 2000;
+/** While so many writes of a session wait, it begins no more. */
+const IN_FLIGHT_MAX = 100;
 const TICK_MS = 10;
 
 interface Acknowledged {
@@ -37,6 +37,7 @@ export class Load {
   readonly #versions: Uint32Array;
   readonly #history: Acknowledged[] = [];
   readonly #inFlight = new Set<number>();
+  readonly #waiting = new Map<Client, number>();
   readonly #notified = new Set<string>();
   readonly #chance = stream(1, "size");
   #fail: (error: Error) => void = () => {};
@@ -44,8 +45,8 @@ export class Load {
   #seen = { writes: 0, pauseMs: 0, slowestMs: 0 };
   #acknowledgedMs = performance.now();
 
-  static async start(servers: string, znodes: number): Promise<Load> {
-    const options = { renewSession: false, connectTimeoutMs: 120_000 };
+  static async start(servers: string, znodes: number, sessionTimeoutMs = 30_000): Promise<Load> {
+    const options = { renewSession: false, sessionTimeoutMs, connectTimeoutMs: 120_000 };
     const load = new Load(await Promise.all(Array.from({ length: SESSIONS }, () => connect(servers, options))), znodes);
     await load.#hold();
     load.#write();
@@ -121,8 +122,9 @@ export class Load {
     this.#timer = setInterval(() => {
       for (; due < ((performance.now() - beganMs) * WRITES_PER_SECOND) / 1000; due++) {
         const znode = this.#chance.below(this.#versions.length);
-        if (this.#inFlight.size >= IN_FLIGHT_MAX || this.#inFlight.has(znode)) continue;
-        this.#change(this.#clientOf(due), znode).catch(this.#fail);
+        const client = this.#clientOf(due);
+        if ((this.#waiting.get(client) ?? 0) >= IN_FLIGHT_MAX || this.#inFlight.has(znode)) continue;
+        this.#change(client, znode).catch(this.#fail);
       }
     }, TICK_MS);
   }
@@ -131,8 +133,10 @@ export class Load {
     const beganMs = performance.now();
     const version = this.#versions[znode] as number;
     this.#inFlight.add(znode);
+    this.#waiting.set(client, (this.#waiting.get(client) ?? 0) + 1);
     const { mzxid, mtimeMs } = await setOnce(client, znode, version);
     this.#inFlight.delete(znode);
+    this.#waiting.set(client, (this.#waiting.get(client) ?? 0) - 1);
     this.#versions[znode] = version + 1;
     this.#history.push({ znode, zxid: mzxid, timeMs: mtimeMs });
     const nowMs = performance.now();
@@ -148,6 +152,7 @@ export class Load {
 async function setOnce(client: Client, znode: number, version: number): Promise<Stat> {
   const path = pathOf(znode);
   let isUncertain = false;
+  let isOvertaken = false;
   for (;;) {
     try {
       if (isUncertain) {
@@ -157,9 +162,11 @@ async function setOnce(client: Client, znode: number, version: number): Promise<
       }
       return await client.set(path, dataOf(znode, version + 1), { version });
     } catch (error) {
-      // The earlier attempt may take effect between the read and the next one.
-      const isOvertaken = isUncertain && isCoordinationError(error, "BAD_VERSION");
-      if (isOvertaken && (await client.get(path)).stat.version === version + 1) continue;
+      // The earlier attempt may take effect between the read and the next one. That can happen only once.
+      if (isUncertain && !isOvertaken && isCoordinationError(error, "BAD_VERSION")) {
+        isOvertaken = true;
+        continue;
+      }
       if (!isCoordinationError(error, "CONNECTION_LOSS", "SESSION_MOVED")) throw error;
       isUncertain = true;
     }

@@ -6,6 +6,7 @@ import { describeFlags, readFlags, someOf, text, UsageError, type Values, wholeN
 import { NotRun } from "@rookery/testkit/process";
 import { BACKUP_INTERVAL_SECONDS } from "./manual.ts";
 import { runOperation } from "./operation.ts";
+import { demandAllBounds } from "./report.ts";
 import { runTakeover } from "./takeover.ts";
 import { BATCH } from "./tree.ts";
 
@@ -49,4 +50,5 @@ async function run(flags: Values<typeof FLAGS>): Promise<void> {
       backupIntervalSeconds: flags["backup-interval-seconds"],
     });
   }
+  demandAllBounds();
 }

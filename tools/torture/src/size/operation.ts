@@ -1,14 +1,15 @@
 /** An operator follows the manual on a large, busy ensemble with default settings. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort, HOST } from "@rookery/testkit/ports";
 import { until } from "@rookery/testkit/process";
 import type { Server } from "@rookery/testkit/server";
 import { EPHEMERALS, HELD, Load } from "./load.ts";
+import { demand, timed } from "./report.ts";
 import { leaderOf, Site, TIMEOUT_MS, wipe } from "./site.ts";
-import { demand, Steps } from "./steps.ts";
-import { compareTree, createTree, type Expected, WIDE, WIDE_CHILDREN, withClient } from "./tree.ts";
+import { Steps } from "./steps.ts";
+import { compareTree, type Expected, fill, WIDE, WIDE_CHILDREN, withClient } from "./tree.ts";
 
 export interface SizeOptions {
   readonly directory: string;
@@ -27,15 +28,12 @@ export async function runOperation(options: SizeOptions): Promise<void> {
   for (const server of servers) server.configure(lines);
   await Promise.all(servers.map((server) => server.start().serving()));
   const addresses = servers.map(({ address }) => address).join();
-  const checksum = await withClient(addresses, async (client) => {
-    await createTree(client, options.znodes);
-    const { znodes } = options;
-    return compareTree(client, { versions: new Uint32Array(znodes), mzxids: new BigUint64Array(znodes) });
-  });
+  const checksum = await fill(addresses, options.znodes);
   // Each server compacts a growing state once. The check begins when the tree has settled.
   const isSettled = async () =>
     (await Promise.all(servers.map((server) => site.metric(server, "compacting")))).every((value) => value === 0);
-  await until("the compactions of the new tree", [], isSettled, { timeoutMs: TIMEOUT_MS });
+  await timed("the servers compact it", () => until("the compactions", [], isSettled, { timeoutMs: TIMEOUT_MS }));
+  await site.trim();
   const load = await Load.start(addresses, options.znodes);
   await new Operation({ site, servers, lines, addresses, load, checksum }).run(options);
 }
@@ -71,19 +69,29 @@ class Operation {
     await steps.run("the nightly backup", () => this.#backUp(backedUp, "--keep", "14"));
     await steps.run("export and import", () => this.#exportAndImport(away));
     const between = new Date();
+    // With a large tree these steps outlast the interval, and together they might outlast the log.
+    const backUpIfDue = async () => {
+      if (Date.now() > dueMs) await steps.run("a backup that is due", () => this.#backUp(backedUp, "--incremental"));
+    };
+    await backUpIfDue();
     await steps.run("a new disk", () => this.#replaceDisk(replaced));
+    await backUpIfDue();
     await steps.run("deleteall", () => this.#deleteWide());
     await steps.run("compaction", () => this.#compact());
+    await this.#site.trim();
     await steps.run("the rest of the backups' interval", () => sleep(Math.max(0, dueMs - Date.now())));
     await steps.run("the incremental backup, and verify", () => this.#backUpIncrementally(backedUp));
     await steps.run("a restore to a time in between", () => this.#restore(between));
     await steps.run("a follower misses more than the log holds", () => this.#outrunLog(away));
     await steps.run("a backup after that", () => this.#backUpWithGap(backedUp));
+    await this.#site.trim();
     await steps.run("an added server, by a rolling restart", () => this.#addServer());
     await steps.run("a killed leader", () => this.#killLeader());
     await steps.finish();
-    console.log("  every server has the same tree");
-    for (const server of servers) await this.#compare(server, load.expected(), { wide: undefined, ephemerals: 0 });
+    const expected = load.expected();
+    await timed("every server has the same tree", () =>
+      Promise.all(servers.map((server) => this.#compare(server, expected, { wide: undefined, ephemerals: 0 }))),
+    );
     console.log("  the backup of a stopped server");
     await Promise.all(servers.map((server) => server.stop()));
     await this.#site.command(["backup", "stopped.backup", "--config", away.config], "`backup` of a stopped");
@@ -91,6 +99,8 @@ class Operation {
     const logs = servers.map((_, at) => join(this.#site.directory, `${at + 1}.log`));
     const stalled = logs.find((log) => readFileSync(log, "utf8").includes("SNAPSHOT_STALLED"));
     demand(stalled === undefined, `${stalled} has SNAPSHOT_STALLED`);
+    // The next part needs the disk space.
+    for (const server of servers) await this.#site.discard(server);
   }
 
   #backUp({ config }: Server, ...flags: readonly string[]) {
@@ -129,6 +139,7 @@ class Operation {
     const last = BigInt(/up to zxid (0x[0-9a-f]+)/.exec(stdout)?.[1] ?? 0);
     const copy = await this.#site.plan("imported");
     await this.#site.command(["import", "exported", "--without-log", "--config", copy.config]);
+    rmSync(join(this.#site.directory, "exported"), { recursive: true });
     const expected = this.#ensemble.load.expected(({ zxid }) => zxid <= last);
     await this.#compareCopy(copy, expected);
   }

@@ -7,7 +7,7 @@ import { type Ended, NotRun, start, until } from "@rookery/testkit/process";
 import { modeOf, rookery, rookeryCommand, Server, type Settings } from "@rookery/testkit/server";
 import { PoweredDisk } from "../power.ts";
 import { commandMib, SERVER_MIB, volumeMib } from "./manual.ts";
-import { demand, secondsText } from "./steps.ts";
+import { demand, judge, secondsText } from "./report.ts";
 
 /** It only catches hangs. */
 export const TIMEOUT_MS = 3_600_000;
@@ -64,6 +64,12 @@ export class Site {
   async discard(server: Server): Promise<void> {
     await server.kill();
     this.#disks.get(server)?.remove();
+    this.#disks.delete(server);
+  }
+
+  /** An image keeps the size of all that was ever written to its volume, until that is trimmed. */
+  async trim(): Promise<void> {
+    for (const disk of this.#disks.values()) await disk.trim();
   }
 
   cgroup(memoryMib: number): Cgroup {
@@ -113,7 +119,7 @@ export class Site {
     });
     console.log(`    rookery ${args[0]}: ${secondsText(performance.now() - beganMs)}, ${peakMib} of ${limitMib} MiB`);
     if (ended.code !== code) throw running.error(`ended with ${ended.status}`);
-    if (silenceMs > SILENCE_MS_MAX) throw running.error(`showed no progress for ${secondsText(silenceMs)}`);
+    judge(silenceMs <= SILENCE_MS_MAX, `rookery ${args[0]} showed no progress for ${secondsText(silenceMs)}`);
     return ended;
   }
 }

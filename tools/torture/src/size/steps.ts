@@ -1,5 +1,6 @@
 /** Runs the steps of the size check under the load, and prints what the clients saw during each. */
 import { type Load, type Seen, WRITES_PER_SECOND } from "./load.ts";
+import { judge, secondsText } from "./report.ts";
 
 /** Below this share of its rate, the load no longer shows what the check claims. */
 const RATE_SHARE_MIN = 0.85;
@@ -35,14 +36,6 @@ export class Steps {
     const rate = Math.round((1000 * this.#writes) / (performance.now() - this.#beganMs));
     await Promise.race([this.#load.finish(), this.#load.failure]);
     console.log(`  ${this.#writes} writes, ${rate} a second; every session has its ephemerals and its watches`);
-    demand(rate >= RATE_SHARE_MIN * WRITES_PER_SECOND, `the clients made only ${rate} writes a second`);
+    judge(rate >= RATE_SHARE_MIN * WRITES_PER_SECOND, `the clients made only ${rate} writes a second`);
   }
-}
-
-export function demand(holds: boolean, otherwise: string): asserts holds {
-  if (!holds) throw new Error(otherwise);
-}
-
-export function secondsText(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -1,21 +1,25 @@
 /** Rookery takes over a large, busy ZooKeeper ensemble, and gives it back, as from-zookeeper.md says. */
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createCgroup, inCgroup } from "@rookery/testkit/cgroups";
-import { type Process, run, start, until } from "@rookery/testkit/process";
+import { type Process, start, until } from "@rookery/testkit/process";
 import { planEnsemble, rookeryCommand, type Server, type Settings } from "@rookery/testkit/server";
 import { zookeeper } from "@rookery/testkit/zookeeper";
 import { Load } from "./load.ts";
 import type { SizeOptions } from "./operation.ts";
+import { demand, judge, reporting, secondsText, timed } from "./report.ts";
 import { TIMEOUT_MS } from "./site.ts";
-import { demand, Steps, secondsText } from "./steps.ts";
-import { compareTree, createTree, WIDE, WIDE_CHILDREN, withClient } from "./tree.ts";
+import { Steps } from "./steps.ts";
+import { compareTree, fill, WIDE, WIDE_CHILDREN, withClient } from "./tree.ts";
 
 const ENV = { ROOKERY_TAKEOVER_CREDENTIALS: "rookery:a-password-of-the-test" };
 /** The rollback may pause writes for so many times as long as it has announced. */
 const PAUSE_FACTOR_MAX = 1.5;
-/** Each `status` starts a process, whose CPU time the copies need. */
-const STATUS_EVERY_MS = 5000;
+/** Each command starts a process, whose CPU time the copies need. */
+const ASK_EVERY_MS = 5000;
+const READY_MS = 600_000;
+const LINE_CHARS_MAX = 200;
 /** Three ZooKeepers with ten million znodes must fit on one machine, so the heaps are nearly full. */
 const HEAP_MIB = { base: 1000, perMillion: 430 };
 /** Without these, the collector would mark such a heap without a pause. */
@@ -31,48 +35,72 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
   const hosts = await planEnsemble(3, {
     directory,
     program: (config) => inCgroup(cgroup, program(config)),
-    settings: { initLimit: 10, syncLimit: 5, ...snapshotSettings(znodes) },
+    settings: { ...limitSettings(znodes), ...snapshotSettings(znodes) },
   });
   await Promise.all(hosts.map((host) => host.start().serving()));
   const addresses = hosts.map(({ address }) => address).join();
-  const checksum = await withClient(addresses, async (client) => {
-    await createTree(client, znodes);
-    return compareTree(client, { versions: new Uint32Array(znodes), mzxids: new BigUint64Array(znodes) });
-  });
-  const load = await Load.start(addresses, znodes);
+  const checksum = await fill(addresses, znodes);
+  const load = await Load.start(addresses, znodes, sessionTimeoutMs(znodes));
   const steps = new Steps(load);
   const first = hosts[0] as Server;
   const agents: Process[] = [];
-  await steps.run("Rookery copies the data", async () => {
-    await Promise.all(hosts.map((host) => takeover(host, "check")));
+  const runStep = (name: string, work: () => Promise<unknown>) =>
+    steps.run(name, () => reporting(() => agents.map((agent) => `\n      ${lastLineOf(agent)}`).join(""), work));
+  // All hosts have the same tree to read, and `status` repeats the other checks on each.
+  await steps.run("the check", () => takeover(first, "check"));
+  await runStep("Rookery copies the data", async () => {
     for (const host of hosts) {
       const command = inCgroup(cgroup, rookeryCommand(["serve", "--config", host.config]));
       agents.push(start(command, { env: ENV, logFile: join(host.directory, "rookery.log") }));
     }
-    const isReady = async () => {
-      await sleep(STATUS_EVERY_MS);
-      return (await run(takeoverCommand(first, "status"), { env: ENV })).code === 0;
-    };
-    await until("all copies", agents, isReady, { timeoutMs: TIMEOUT_MS });
+    const following = new Set<Process>();
+    await until(
+      "all copies",
+      agents,
+      async () => {
+        await sleep(1000);
+        for (const agent of agents) if (agent.output.includes("Rookery follows")) following.add(agent);
+        return following.size === agents.length;
+      },
+      { timeoutMs: TIMEOUT_MS },
+    );
+    await untilSays(first, ["status"], "Next: rookery takeover go");
   });
-  await steps.run("the cutover", () => takeover(first, "go"));
+  await runStep("the cutover", () => takeover(first, "go"));
+  // A connection attempt that the cutover has interrupted may leave a session behind, until its timeout.
+  await runStep("the rollback's dry run", () => untilSays(first, ["return", "--dry-run"], "have longer timeouts"));
   let announcedMs = 0;
-  const { pauseMs } = await steps.run("the rollback", async () => {
-    announcedMs = 1000 * Number(/writes will pause for about (\d+) s/.exec(await takeover(first, "return"))?.[1]);
+  const { pauseMs } = await runStep("the rollback", async () => {
+    const estimates = [...(await takeover(first, "return")).matchAll(/writes will pause for about (\d+) s/g)];
+    announcedMs = 1000 * Number(estimates.at(-1)?.[1]);
   });
-  await steps.finish();
-  console.log("  every ZooKeeper has the same tree");
-  for (const host of hosts) {
-    await withClient(host.address, async (client) => {
-      demand((await compareTree(client, load.expected())) === checksum, `the Stats on ${host.address} have changed`);
-      demand((await client.exists(WIDE))?.numChildren === WIDE_CHILDREN, `${host.address} lacks children of ${WIDE}`);
-    });
-  }
-  cgroup.remove();
-  demand(
+  judge(
     pauseMs <= PAUSE_FACTOR_MAX * announcedMs,
     `the rollback announced a pause of ${secondsText(announcedMs)}, and paused for ${secondsText(pauseMs)}`,
   );
+  await steps.finish();
+  const expected = load.expected();
+  const compare = ({ address }: Server) =>
+    withClient(address, async (client) => {
+      demand((await compareTree(client, expected)) === checksum, `the Stats on ${address} have changed`);
+      demand((await client.exists(WIDE))?.numChildren === WIDE_CHILDREN, `${address} lacks children of ${WIDE}`);
+    });
+  await timed("every ZooKeeper has the same tree", () => Promise.all(hosts.map(compare)));
+  cgroup.remove();
+}
+
+/** Longer than the pause that the rollback announces, as the manual asks. */
+function sessionTimeoutMs(znodes: number): number {
+  return 40_000 * Math.ceil(znodes / 1e6);
+}
+
+/**
+ * A large tree needs longer limits in any ZooKeeper. Its followers wait while a new leader writes a snapshot, and a full
+ * garbage collection takes seconds for each million znodes.
+ */
+function limitSettings(znodes: number): Settings {
+  const millions = Math.ceil(znodes / 1e6);
+  return { initLimit: 20 * millions - 10, syncLimit: 5 * millions, maxSessionTimeout: sessionTimeoutMs(znodes) };
 }
 
 /**
@@ -83,15 +111,35 @@ function snapshotSettings(znodes: number): Settings {
   return znodes <= 1e6 ? {} : { snapCount: znodes / 4, snapSizeLimitInKb: Math.ceil((znodes * LOGGED_BYTES) / 1024) };
 }
 
-function takeoverCommand({ config }: Server, name: string) {
-  return rookeryCommand(["takeover", name, "--config", config]);
+function lastLineOf({ output }: Process): string {
+  return output.trimEnd().split("\n").at(-1)?.slice(-LINE_CHARS_MAX) ?? "";
 }
 
-/** Runs a command that must succeed. Returns and prints its output. */
+function startCommand({ config }: Server, words: readonly string[]): Process {
+  return start(rookeryCommand(["takeover", ...words, "--config", config]), { env: ENV, input: "" });
+}
+
+/** Repeats a command that changes nothing, until its output has the text. */
+async function untilSays(host: Server, words: readonly string[], text: string): Promise<void> {
+  for (const endMs = performance.now() + READY_MS; ; await sleep(ASK_EVERY_MS)) {
+    const running = startCommand(host, words);
+    await running.exit({ timeoutMs: TIMEOUT_MS });
+    if (running.output.includes(text)) return;
+    if (performance.now() > endMs) throw running.error(`does not say "${text}"`);
+    console.log(`    not yet: ${running.output.trim().replaceAll("\n", " | ")}`);
+  }
+}
+
+/** Runs a command that must succeed. Prints its output as it comes, and returns it. */
 async function takeover(host: Server, name: string): Promise<string> {
-  const running = start(takeoverCommand(host, name), { env: ENV, input: "" });
+  const beganMs = performance.now();
+  const running = startCommand(host, [name]);
+  for (const input of [running.child.stdout, running.child.stderr]) {
+    createInterface({ input }).on("line", (line) =>
+      console.log(`    ${secondsText(performance.now() - beganMs)} > ${line}`),
+    );
+  }
   const { code } = await running.exit({ timeoutMs: TIMEOUT_MS });
   if (code !== 0) throw running.error(`ended with ${code}`);
-  if (name !== "check") console.log(running.output.trimEnd().replace(/^/gm, "    > "));
   return running.output;
 }

@@ -2,6 +2,7 @@
 import { crc32 } from "node:zlib";
 import { type Client, connect, type GetResult, isCoordinationError } from "@rookery/client";
 import { inSlots } from "@rookery/testkit/fault-injection";
+import { reporting, timed } from "./report.ts";
 
 export const DATA_BYTES = 100;
 export const WIDE = "/wide";
@@ -26,14 +27,23 @@ export function dataOf(znode: number, version: number): Buffer {
   return Buffer.alloc(DATA_BYTES, `${znode}.${version} `);
 }
 
-/** Runs `use` in a session of its own. */
+/** Runs `use` in a session of its own, with the longest timeout that the servers grant. */
 export async function withClient<T>(servers: string, use: (client: Client) => Promise<T>): Promise<T> {
-  const client = await connect(servers, { connectTimeoutMs: 120_000, sessionTimeoutMs: 40_000 });
+  const client = await connect(servers, { connectTimeoutMs: 120_000, sessionTimeoutMs: 3_600_000 });
   try {
     return await use(client);
   } finally {
     await client.close();
   }
+}
+
+/** Creates the tree, and returns its checksum by {@link compareTree}. */
+export function fill(servers: string, znodes: number): Promise<number> {
+  const unchanged = { versions: new Uint32Array(znodes), mzxids: new BigUint64Array(znodes) };
+  return withClient(servers, async (client) => {
+    await timed("the tree is created", () => createTree(client, znodes));
+    return timed("and read", () => compareTree(client, unchanged));
+  });
 }
 
 /** Creates the znodes that the load changes, and the large directory. */
@@ -59,9 +69,11 @@ export async function compareTree(client: Client, { versions, mzxids }: Expected
   let checksum = 0;
   await client.sync();
   await inBatches(versions.length, async (batch) => {
-    const reads = client.reads();
-    for (const znode of numbersOf(batch)) reads.get(pathOf(znode));
-    const results: readonly (GetResult | Error)[] = await reads.commit();
+    const results: readonly (GetResult | Error)[] = await withRetries(() => {
+      const reads = client.reads();
+      for (const znode of numbersOf(batch)) reads.get(pathOf(znode));
+      return reads.commit();
+    });
     if (results.length !== BATCH) throw new Error(`${parentOf(batch)}: ${results.length} of ${BATCH} results`);
     for (const [at, result] of results.entries()) {
       const znode = batch * BATCH + at;
@@ -80,23 +92,39 @@ export async function compareTree(client: Client, { versions, mzxids }: Expected
   return checksum;
 }
 
-/** A server whose heap is filling up may pause for long. A batch is atomic, so it can be sent again. */
+/** A batch is atomic, so it can be sent again. */
 function createBatches(count: number, create: (batch: number) => Promise<unknown>): Promise<unknown> {
-  return inBatches(count, async (batch) => {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await create(batch);
-      } catch (error) {
-        if (attempt > 1 && isCoordinationError(error, "NODE_EXISTS")) return;
-        if (attempt === ATTEMPTS || !isCoordinationError(error, "CONNECTION_LOSS")) throw error;
-      }
+  return inBatches(count, (batch) =>
+    withRetries((isRetry) =>
+      create(batch).catch((error) => {
+        if (!isRetry || !isCoordinationError(error, "NODE_EXISTS")) throw error;
+      }),
+    ),
+  );
+}
+
+/** A server whose heap is filling up may pause for long. */
+async function withRetries<T>(call: (isRetry: boolean) => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await call(attempt > 1);
+    } catch (error) {
+      if (attempt === ATTEMPTS || !isCoordinationError(error, "CONNECTION_LOSS")) throw error;
     }
-  });
+  }
 }
 
 function inBatches(count: number, act: (batch: number) => Promise<unknown>): Promise<unknown> {
   const batches = Array.from({ length: count / BATCH }, (_, batch) => batch);
-  return inSlots(batches, BATCHES_IN_FLIGHT, act);
+  let done = 0;
+  return reporting(
+    () => `${done.toLocaleString("en")} of ${count.toLocaleString("en")} znodes`,
+    () =>
+      inSlots(batches, BATCHES_IN_FLIGHT, async (batch) => {
+        await act(batch);
+        done += BATCH;
+      }),
+  );
 }
 
 function numbersOf(batch: number): number[] {

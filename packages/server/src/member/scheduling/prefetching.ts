@@ -12,7 +12,8 @@ import {
   keeperWritesOf,
   operationsOf,
 } from "@rookery/protocol/internal";
-import type { Prefetch, Transaction, Wanted } from "@rookery/tree";
+import type { Prefetch, Wanted } from "@rookery/tree";
+import { withParent } from "@rookery/tree/internal";
 import type { MemberContext } from "../context.ts";
 
 /**
@@ -88,23 +89,6 @@ export function wantedByRequest(isKeeper: boolean, frame: Buffer): readonly Want
   if (isKeeper && opcode === OpCode.multi) opcode = KeeperOpCode.multi;
   else if (isKeeper && opcode === OpCode.multiRead) opcode = KeeperOpCode.multiRead;
   return wantedByRecord(opcode, frame.subarray(8));
-}
-
-export function wantedByTransaction({ change }: Transaction): readonly Wanted[] {
-  if (change.type === "closeSession") return change.paths.flatMap(withParent);
-  return (change.type === "multi" ? change.operations : [change]).flatMap((one) => {
-    if (one.type === "create" || one.type === "delete") return withParent(one.path);
-    return "path" in one ? [{ path: one.path }] : [];
-  });
-}
-
-/**
- * A create or a delete changes the parent too. The cache may hold the child, or a placeholder for it, without the
- * parent.
- */
-function withParent(path: string): readonly Wanted[] {
-  // mutation: prefetch-parent
-  return [{ path: path.slice(0, Math.max(1, path.lastIndexOf("/"))) }, { path }];
 }
 
 function decode(opcode: number, input: JuteReader): readonly Wanted[] {
