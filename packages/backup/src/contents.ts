@@ -34,6 +34,7 @@ export async function contentsOfBackup(
       lists.add(`${id}`, bytes);
     }
   }
+  await lists.seal();
   return {
     sessions,
     totals,

@@ -36,5 +36,6 @@ export { prefetched } from "./prefetched.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked } from "./restore.ts";
 export type { OnProgress } from "./share.ts";
+export { Share } from "./share.ts";
 export { memoryStore } from "./store/memory-store.ts";
 export { subtreeOf } from "./subtree.ts";

@@ -563,6 +563,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       stateBytes,
       stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes + this.#state.runs.unsweptBytes || stateBytes),
       logBytes: this.log.bytes,
+      compactedRows: this.compactor.copiedRows,
       runs: this.#state.runStatus,
     };
     if (!Number.isFinite(freeBytes)) return sizes;

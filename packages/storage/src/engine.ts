@@ -102,6 +102,8 @@ export interface Sizes {
   readonly stateBytes: number;
   /** The part of `stateBytes` that holds data, if the engine can tell. */
   readonly stateUsedBytes?: number;
+  /** How many rows a compaction that is under way has copied, if the engine can tell. */
+  readonly compactedRows?: number;
   readonly logBytes: number;
   /** The disk space that is left, if the engine can tell. */
   readonly freeBytes?: number;

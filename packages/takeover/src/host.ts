@@ -101,6 +101,8 @@ export interface Disks {
   readonly files: Files;
   readonly old: OldServer;
   readonly logger: Logger;
+  /** Logs the progress of long work: begins a step, and returns the function that counts its bytes. */
+  readonly loggedSteps?: ((what: string, totalBytes: number) => (bytes: number) => void) | undefined;
   /** Whether an engine has stored anything. Opening it would create its files. */
   hasData(): boolean;
   openEngine(): Promise<StorageEngine>;

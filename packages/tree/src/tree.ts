@@ -810,12 +810,12 @@ export class Tree {
    * continues meanwhile. The caller closes the snapshot when the generator is done or given up.
    * @param snapshot - A snapshot of this tree's store, taken while no commit was in flight. Throws for any other.
    */
-  *recount(snapshot: StateSnapshot, rowsPerStep = 1000): Generator<undefined, void> {
+  *recount(snapshot: StateSnapshot, rowsPerStep = 1000, onZnode?: () => void): Generator<undefined, void> {
     if (snapshot.applied.index !== this.commits.index)
       throw new Error(
         `a snapshot at index ${snapshot.applied.index} is not that of the commit at ${this.commits.index}`,
       );
-    yield* this.digests.recount(snapshot, this.scanner(rowsPerStep));
+    yield* this.digests.recount(snapshot, this.scanner(rowsPerStep), onZnode);
     this.digests.keepRecentFrom(this.applied);
   }
 

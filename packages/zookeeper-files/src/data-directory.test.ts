@@ -9,7 +9,9 @@ import { BackupError } from "./backup-error.ts";
 import { contentsOfZooKeeper } from "./contents.ts";
 import { readZooKeeper } from "./data-directory.ts";
 import { readLog } from "./log.ts";
+import { Scratch } from "./scratch/scratch.ts";
 import { checkSnapshot, readSnapshot } from "./snapshot.ts";
+import { spoolZooKeeper } from "./spooled/sources.ts";
 import { ZkTree } from "./tree.ts";
 import { writeTree } from "./write.ts";
 
@@ -65,6 +67,19 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     }
     await writeFile(join(directory, "snapshot.0"), "damaged");
     await expect(readZooKeeper({ dataDir: directory })).rejects.toThrow("use the directory of another server");
+  });
+
+  it("is recovered from an older snapshot if the newest has right checksums and lacks a parent", async () => {
+    const { tree: whole } = await readZooKeeper({ dataDir: directory });
+    const bytes = await bytesOf(writeTree(whole, { digest: false }));
+    bytes.write("/b/c", bytes.indexOf("/a/c"));
+    bytes.writeUInt32BE(adler32(bytes.subarray(0, -13)), bytes.length - 9);
+    await writeFile(join(directory, "snapshot.b.gz"), bytes);
+    using scratch = new Scratch(directory);
+    const { tree, warnings } = await spoolZooKeeper(scratch, { dataDir: directory });
+    expect(warnings).toEqual([expect.stringMatching(/snapshot.b.gz.*lacks its parent/)]);
+    const paths = [...tree.znodes()].map(({ path }) => path);
+    expect(paths.filter((path) => !path.startsWith("/zookeeper")).sort()).toEqual(ALL);
   });
 
   it("may be a single snapshot, whatever its name", async () => {

@@ -91,12 +91,11 @@ export async function buildZooKeeper<Draft extends Replay, Tree>(
   }
   const files = await zooKeeperFiles(range);
   const warnings: string[] = [];
-  const replayed = await readNewest(builder.begin, files, until, warnings, steps);
+  const built = await buildNewest(builder, files, until, warnings, steps);
+  const { replayed, settled, written, digest } = built;
   const { tree, transactions } = replayed;
   const missingLog = until === undefined ? missingLogText(files, replayed) : undefined;
   if (missingLog !== undefined) warnings.push(missingLog);
-  const written = tree.written?.zxid === tree.zxid ? tree.written.digest : undefined;
-  const { tree: settled, digest } = await builder.finish(tree, written !== undefined);
   const isDigestRight = written === undefined ? undefined : digest?.matches(written);
   if (isDigestRight === false) {
     warnings.push(
@@ -130,22 +129,37 @@ interface Replayed<Draft = Replay> {
   readonly logged: bigint;
 }
 
+interface Built<Tree> {
+  readonly replayed: Replayed;
+  readonly settled: Tree;
+  /** The digest that ZooKeeper has written for this tree, and the one that it has. */
+  readonly written: bigint | undefined;
+  readonly digest: ZkDigest | undefined;
+}
+
 /** Starts from the newest snapshot that is intact and has no transaction after `until`. */
-async function readNewest<Draft extends Replay>(
-  begin: () => Loader<Draft>,
+async function buildNewest<Draft extends Replay, Tree>(
+  { begin, finish }: Builder<Draft, Tree>,
   files: ZooKeeperFiles,
   until: bigint | undefined,
   warnings: string[],
   steps: Steps,
-): Promise<Replayed<Draft>> {
+): Promise<Built<Tree>> {
+  const build = async (replayed: Replayed<Draft>): Promise<Built<Tree>> => {
+    const { tree } = replayed;
+    const written = tree.written?.zxid === tree.zxid ? tree.written.digest : undefined;
+    const { tree: settled, digest } = await finish(tree, written !== undefined);
+    return { replayed, settled, written, digest };
+  };
+  const passOver = (error: unknown, prefix = ""): undefined => {
+    if (!(error instanceof BackupError)) throw error;
+    warnings.push(`${prefix}${error.message} Using the previous snapshot and more of the log.`);
+  };
   const { folder: directory, snapshots, logs } = files;
   const wanted = snapshots.filter(({ zxid }) => until === undefined || zxid <= until);
   for (const snapshot of wanted.toReversed()) {
     const { path, zxid } = snapshot;
-    const tree = await loadFile(begin(), path, steps).catch((error) => {
-      if (!(error instanceof BackupError)) throw error;
-      warnings.push(`${error.message} Using the previous snapshot and more of the log.`);
-    });
+    const tree = await loadFile(begin(), path, steps).catch(passOver);
     if (tree === undefined || (until !== undefined && tree.snapshotReach > until)) continue;
     // A server writes one snapshot at a time. So an older one was complete when the next one began.
     const isBefore = until === undefined || tree.zxid > 0n || snapshot !== wanted.at(-1);
@@ -153,10 +167,13 @@ async function readNewest<Draft extends Replay>(
     // ones, which the log repeats.
     tree.zxid = zxid;
     const replayed = await replayLogs(tree, files, until, steps);
-    if (isBefore || (await wasCompleteBefore(snapshot, replayed.last))) return replayed;
+    if (!isBefore && !(await wasCompleteBefore(snapshot, replayed.last))) continue;
+    // On disk, a znode without its parent shows only now.
+    const built = await build(replayed).catch((error) => passOver(error, `${path}: `));
+    if (built !== undefined) return built;
   }
   const isComplete = logs[0] !== undefined && logs[0].zxid <= 1n;
-  if (isComplete && snapshots.length === 0) return replayLogs(begin().tree, files, until, steps);
+  if (isComplete && snapshots.length === 0) return build(await replayLogs(begin().tree, files, until, steps));
   if (until !== undefined && warnings.length === 0)
     throw new BackupError("OUT_OF_RANGE", `${directory} has no snapshot that was complete before ${hex(until)}.`);
   const why = warnings[0] ?? `There is no snapshot in ${directory}.`;

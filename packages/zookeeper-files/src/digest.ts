@@ -38,9 +38,12 @@ export class ZkDigest {
     this.#sum = sum;
   }
 
-  static async of({ znodes }: Contents): Promise<ZkDigest> {
+  static async of({ znodes }: Contents, onZnode?: () => void): Promise<ZkDigest> {
     const digest = new ZkDigest();
-    for await (const znode of znodes()) digest.addZnode(znode);
+    for await (const znode of znodes()) {
+      digest.addZnode(znode);
+      onZnode?.();
+    }
     return digest;
   }
 

@@ -2,8 +2,10 @@
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Command } from "commander";
 import { FAILED, OK } from "../exit-codes.ts";
+import { outlookOf } from "../stored-data/progress.ts";
 import { ADMIN_PORT, type AdminAddress, addUrl } from "./admin-address.ts";
 import {
+  type AdminPort,
   authFileOption,
   type ClientFlags,
   clientConfigurationOption,
@@ -30,24 +32,36 @@ export function addCompact(program: Command, done: (code: number) => void): void
 async function compact(servers: readonly AdminAddress[], flags: ClientFlags): Promise<number> {
   let code = OK;
   for (const server of servers) {
-    const beganMs = performance.now();
-    const progress = setInterval(() => {
-      process.stderr.write(
-        `${server.url.host}: compacting for ${Math.round((performance.now() - beganMs) / 1000)} s\n`,
-      );
-    }, PROGRESS_MS);
+    let endProgress = () => {};
     try {
       const port = await openAdminPort(server, flags);
+      endProgress = showProgress(server, port);
       const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await port.send("POST", "compact");
       process.stdout.write(`${server.url.host}: compacted from ${sizeText(before)} to ${sizeText(after)}\n`);
     } catch (error) {
       process.stderr.write(`${server.url.host}: not compacted: ${reasonOf(error)}\n`);
       code = FAILED;
     } finally {
-      clearInterval(progress);
+      endProgress();
     }
   }
   return code;
+}
+
+/** Returns the function that ends it. A server that does not report its progress shows only the time. */
+function showProgress({ url }: AdminAddress, port: AdminPort): () => void {
+  const beganMs = performance.now();
+  let isOver = false;
+  const timer = setInterval(async () => {
+    const metrics = await port.send("GET", "monitor").catch(() => undefined);
+    const ms = performance.now() - beganMs;
+    const outlook = outlookOf((metrics?.compaction_rows ?? 0) / (metrics?.znode_count ?? 0), ms);
+    if (!isOver) process.stderr.write(`${url.host}: compacting for ${Math.round(ms / 1000)} s${outlook}\n`);
+  }, PROGRESS_MS);
+  return () => {
+    isOver = true;
+    clearInterval(timer);
+  };
 }
 
 const NOTES = `

@@ -90,6 +90,8 @@ interface Answer {
   readonly state_file_bytes_before?: number;
   readonly state_file_bytes?: number;
   readonly leader_id?: number;
+  readonly compaction_rows?: number;
+  readonly znode_count?: number;
 }
 
 export interface AdminPort {

@@ -6,6 +6,7 @@ import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup/int
 import { makeDirectory, syncTree } from "@rookery/storage/internal";
 import { checkLogOwner, cutStoredLog, lockDirectory, readStoredLog } from "@rookery/storage-lmdb/internal";
 import type { Keys } from "../backup/location.ts";
+import { isOutputApart, Progress } from "../stored-data/progress.ts";
 import { Refusal } from "../stored-data/refusal.ts";
 import { readStopped } from "../stored-data/source.ts";
 import { transactionsAt } from "./stored.ts";
@@ -27,8 +28,13 @@ export async function* log(
   keys?: Keys,
   note?: (text: string) => void,
 ): AsyncGenerator<string, void> {
-  for await (const transaction of transactionsAt(path, keys, note)) {
-    if (matchesFilter(transaction, filter)) yield json ? JSON.stringify(transaction) : lineOf(transaction);
+  const progress = new Progress("reading");
+  try {
+    for await (const transaction of transactionsAt(path, keys, note, isOutputApart() ? progress.begin : undefined)) {
+      if (matchesFilter(transaction, filter)) yield json ? JSON.stringify(transaction) : lineOf(transaction);
+    }
+  } finally {
+    progress.end();
   }
 }
 

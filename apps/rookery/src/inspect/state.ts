@@ -1,12 +1,11 @@
 /** `rookery state`: prints stored znodes, as lines for people or as JSON, or the subtrees with the most data. */
 
-import { fstatSync } from "node:fs";
 import type { Writable } from "node:stream";
 import type { Contents } from "@rookery/backup";
 import { describeZnode } from "@rookery/backup/internal";
 import { sizeText } from "@rookery/protocol/internal/size-text";
 import type { Keys } from "../backup/location.ts";
-import { Progress } from "../stored-data/progress.ts";
+import { isOutputApart, Progress } from "../stored-data/progress.ts";
 import { largestIn } from "./largest.ts";
 import { isWithin } from "./log.ts";
 import { printLines } from "./print.ts";
@@ -27,8 +26,7 @@ export interface StateRequest {
 export async function state(request: StateRequest, output?: Writable): Promise<void> {
   const { source, largest, keys } = request;
   const progress = new Progress("reading");
-  // The progress must not get between lines that a terminal shows, also through a pipe.
-  const isShown = largest !== undefined || fstatSync(process.stdout.fd).isFile();
+  const isShown = largest !== undefined || isOutputApart();
   const use = (contents: Contents) => {
     progress.end();
     return printLines(

@@ -13,6 +13,7 @@ import {
   readBlocks,
   readLog,
   Scratch,
+  Share,
   type SpooledTree,
   spoolSnapshot,
   spoolZooKeeper,
@@ -114,30 +115,60 @@ export async function* transactionsAt(
   path: string,
   keys: Keys = {},
   note: (text: string) => void = () => {},
+  begin: Progress["begin"] = () => () => {},
 ): AsyncGenerator<DescribedTransaction, void> {
   switch (await kindOf(path)) {
-    case "data":
-      for await (const entry of entriesIn(path)) yield describeEntry(entry);
+    case "data": {
+      const add = begin(`reading ${path}`, logBytesIn(path));
+      for await (const entry of entriesIn(path)) {
+        add(entry.payload.length);
+        yield describeEntry(entry);
+      }
       return;
-    case "backup":
+    }
+    case "backup": {
+      const add = begin(`reading ${path}`);
+      const share = new Share();
       for await (const block of readBlocks(partAt(path, keys).open(), path)) {
         if (block.type === "rows")
           throw new Refusal(`${path} is a full backup, which holds a state: rookery state ${path}`);
-        if (block.type === "entries") yield* block.entries.map(describeEntry);
+        share.take(block);
+        for (const entry of block.type === "entries" ? block.entries : []) {
+          add(entry.payload.length, share.value);
+          yield describeEntry(entry);
+        }
       }
       return;
-    case "backups":
-      for await (const entry of entriesOfDirectory(new BackupDirectory(await storeAt(path, keys)), note))
+    }
+    case "backups": {
+      const directory = new BackupDirectory(await storeAt(path, keys));
+      for await (const entry of entriesOfDirectory(directory, note, begin(`reading ${path}`)))
         yield describeEntry(entry);
       return;
-    case "zookeeper log":
-      for await (const transaction of readLog(createReadStream(path), path)) yield describeZooKeeper(transaction);
+    }
+    case "zookeeper log": {
+      const add = begin(`reading ${path}`, statSync(path).size);
+      const file = createReadStream(path);
+      let counted = 0;
+      for await (const transaction of readLog(file, path)) {
+        add(file.bytesRead - counted);
+        counted = file.bytesRead;
+        yield describeZooKeeper(transaction);
+      }
       return;
+    }
     case "zookeeper":
       throw new Refusal(`Name one of the files log.* in ${path}.`);
     case "zookeeper snapshot":
       throw new Refusal(`${path} is a snapshot: rookery state ${path}`);
   }
+}
+
+/** An upper bound, since the files have unused space. 0 for another engine. */
+function logBytesIn(directory: string): number {
+  const log = join(directory, "log");
+  const names = engineNameIn(directory) === DEFAULT_ENGINE && existsSync(log) ? readdirSync(log) : [];
+  return names.reduce((sum, name) => sum + (statSync(join(log, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 /**

@@ -3,6 +3,7 @@
  * starts while that subdirectory exists, so a crash at any point never leaves a partial tree to be served.
  */
 
+import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { decodeText } from "@rookery/config/internal/text";
@@ -43,11 +44,7 @@ export async function fillDirectory<T>(
   // A running server or another restore may hold the lock.
   const lock = await lockDirectory(directory);
   try {
-    const written = await myidIn(directory);
-    if (givenSid !== undefined && written !== undefined && givenSid !== written)
-      throw new Refusal(
-        `${join(directory, "myid")} contains ${written}, but --myid is ${givenSid}. Correct the wrong one.`,
-      );
+    const written = await checkedMyidIn(directory, givenSid);
     const sid = sidOf(givenSid ?? written ?? recovery?.formerSid ?? 1);
     const made = await fill(directory, sid, make, storageEngine, recovery === undefined);
     if (givenSid !== undefined && written === undefined) await replaceFile(join(directory, "myid"), `${givenSid}\n`);
@@ -55,6 +52,35 @@ export async function fillDirectory<T>(
   } finally {
     await lock.release();
   }
+}
+
+/** Refuses what {@link fillDirectory} would refuse, and changes nothing. It spares long work before that call. */
+export async function checkNewDirectory(directory: string, givenSid: number | undefined): Promise<void> {
+  if (!existsSync(directory)) return;
+  await checkedMyidIn(directory, givenSid);
+  await refuseUnlessEmpty(directory);
+}
+
+async function checkedMyidIn(directory: string, givenSid: number | undefined): Promise<number | undefined> {
+  const written = await myidIn(directory);
+  if (givenSid === undefined || written === undefined || givenSid === written) return written;
+  throw new Refusal(
+    `${join(directory, "myid")} contains ${written}, but --myid is ${givenSid}. Correct the wrong one.`,
+  );
+}
+
+async function refuseUnlessEmpty(directory: string): Promise<void> {
+  const ignored = [...IGNORED_NAMES, ...(await movedUpIn(directory))];
+  const others = (await readdir(directory)).filter((name) => !ignored.includes(name) && !isFileManagerMetadata(name));
+  if (others.length === 0) return;
+  throw new Refusal(
+    `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away, together with its log in dataLogDir (if set).`,
+  );
+}
+
+async function movedUpIn(directory: string): Promise<readonly string[]> {
+  const moved = await readFile(join(directory, STAGING_DIRECTORY, MOVED), "utf8").catch(() => "");
+  return moved.split("\n").filter((name) => name !== "");
 }
 
 async function fill<T>(
@@ -66,18 +92,8 @@ async function fill<T>(
 ): Promise<T> {
   const draft = join(directory, STAGING_DIRECTORY);
   // An earlier attempt may not have finished. Remove what it moved up.
-  const moved = await readFile(join(draft, MOVED), "utf8").catch(() => "");
-  for (const name of moved.split("\n").filter((one) => one !== "")) {
-    await rm(join(directory, name), { recursive: true, force: true });
-  }
-  const others = (await readdir(directory)).filter(
-    (name) => !IGNORED_NAMES.includes(name) && !isFileManagerMetadata(name),
-  );
-  if (mustBeEmpty && others.length > 0) {
-    throw new Refusal(
-      `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away, together with its log in dataLogDir (if set).`,
-    );
-  }
+  for (const name of await movedUpIn(directory)) await rm(join(directory, name), { recursive: true, force: true });
+  if (mustBeEmpty) await refuseUnlessEmpty(directory);
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { mode: 0o750 });
   await syncDirectory(directory);

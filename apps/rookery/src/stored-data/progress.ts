@@ -1,4 +1,5 @@
 /** The progress of long commands, on standard error. A terminal gets one line that changes. */
+import { fstatSync } from "node:fs";
 import type { Part } from "@rookery/backup";
 import { sizeText } from "@rookery/protocol/internal/size-text";
 
@@ -39,7 +40,7 @@ export class Progress {
     const isTTY = this.#log === undefined && process.stderr.isTTY;
     if (isTTY ? now - this.#printedAt < EVERY_MS : now - (this.#printedAt || this.#began) < LOGGED_EVERY_MS) return;
     this.#printedAt = now;
-    const line = `${this.#what}: ${sizeText(this.#bytes)}${this.#outlook(now)}`;
+    const line = `${this.#what}: ${sizeText(this.#bytes)}${outlookOf(this.#share, now - this.#stepBegan)}`;
     if (this.#log !== undefined) this.#log(line);
     else process.stderr.write(isTTY ? `\r\u001b[K${line}` : `${line}\n`);
   };
@@ -56,15 +57,6 @@ export class Progress {
     this.#stepBegan = performance.now();
     return this.add;
   };
-
-  /** The total is an estimate, so the step may outlast it. */
-  #outlook(nowMs: number): string {
-    const share = this.#share;
-    if (share <= 0 || share >= 1) return "";
-    const seconds = Math.ceil(((nowMs - this.#stepBegan) / 1000) * ((1 - share) / share));
-    const time = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
-    return `, ${Math.floor(100 * share)} %, about ${time} left`;
-  }
 
   /** Makes a step of reading each backup. */
   reading(what: string, parts: readonly Part[]): Part[] {
@@ -91,4 +83,20 @@ export class Progress {
     this.#printedAt = 0;
     return `${((performance.now() - this.#began) / 1000).toFixed(1)} s`;
   }
+}
+
+/**
+ * The share and the time left, for the end of a line. Empty if the work has outlasted its estimated total.
+ * @param share - How much was done in `elapsedMs`, from 0 to 1.
+ */
+export function outlookOf(share: number, elapsedMs: number): string {
+  if (!(share > 0 && share < 1)) return "";
+  const seconds = Math.ceil((elapsedMs / 1000) * ((1 - share) / share));
+  const time = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+  return `, ${Math.floor(100 * share)} %, about ${time} left`;
+}
+
+/** Whether standard output is a file. The progress must not get between lines that a terminal shows, also through a pipe. */
+export function isOutputApart(): boolean {
+  return fstatSync(process.stdout.fd).isFile();
 }

@@ -30,7 +30,7 @@ import type { OperatorPorts } from "../serve/admin.ts";
 import { serveMember } from "../serve/member.ts";
 import type { Signal } from "../serve/signals.ts";
 import { Progress } from "../stored-data/progress.ts";
-import { importElsewhere } from "./importer.ts";
+import { importElsewhere, logProgress } from "./importer.ts";
 import { showProgress } from "./ports.ts";
 import { connectionFactsOf, memberLimitsOf, tryStart } from "./readiness.ts";
 
@@ -81,6 +81,8 @@ export async function hostOf(
     old: oldServer(() => settings, isSecret),
     logger,
     steps: progress.begin,
+    loggedSteps: (what, totalBytes) =>
+      new Progress(what, undefined, (line) => logProgress(logger, line)).begin(what, totalBytes),
     say(line) {
       progress.end();
       process.stdout.write(`${line}\n`);

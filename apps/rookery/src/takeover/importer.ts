@@ -31,7 +31,7 @@ export async function importElsewhere(request: Request, logger: Logger, signal: 
   let reply: Reply | undefined;
   child.on("message", (message: Reply | string) => {
     if (typeof message !== "string") reply = message;
-    else logger.info({ code: "TAKEOVER_IMPORT_PROGRESS", progress: message }, "the import of ZooKeeper's data goes on");
+    else logProgress(logger, message);
   });
   child.send(request);
   const [code, killedBy] = await once(child, "close");
@@ -41,6 +41,10 @@ export async function importElsewhere(request: Request, logger: Logger, signal: 
   }
   if ("base" in reply) return reply.base;
   throw Object.assign(new Error(reply.message), { code: reply.code });
+}
+
+export function logProgress(logger: Logger, progress: string): void {
+  logger.info({ code: "TAKEOVER_IMPORT_PROGRESS", progress }, "the takeover's work on the data goes on");
 }
 
 /** The child process. It exits with its parent, so that no orphan locks the directory. */

@@ -2,7 +2,7 @@
 import { stat } from "node:fs/promises";
 import { importSpooled, type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
 import type { Accepted } from "../stored-data/losses.ts";
-import { fillDirectory } from "../stored-data/new-directory.ts";
+import { checkNewDirectory, fillDirectory } from "../stored-data/new-directory.ts";
 import { Progress } from "../stored-data/progress.ts";
 import { scratchFor } from "../stored-data/scratch-for.ts";
 import { readAllOfZooKeeper } from "../stored-data/source.ts";
@@ -19,6 +19,7 @@ export interface ImportRequest extends ZooKeeperRange {
 /** Returns lines that say what was done, and what was skipped. */
 export async function importData(request: ImportRequest): Promise<readonly string[]> {
   const { directory, sid, storageEngine, signal, accepted, ...from } = request;
+  await checkNewDirectory(directory, sid);
   const progress = new Progress("importing", signal);
   using scratch = scratchFor(directory);
   const { tree, epoch, transactions, warnings } = await readAllOfZooKeeper(scratch, from, accepted, progress.begin);

@@ -14,6 +14,7 @@ export const HELP: Readonly<Record<string, string>> = {
   certificate_renewal_timestamp_seconds:
     "When a certificate, CA or CRL first has only 14 days or a sixth of its lifetime left, whichever is less. Absent without TLS.",
   compacting: "1 while the state's file is being compacted.",
+  compaction_rows: "The rows that the current compaction has copied. There is about one for each znode.",
   connection_drop_probability: "Share of new connections that the connection throttle refuses by chance.",
   main_thread_utilization_percent: "Share of the last 10 seconds in which the main thread was busy.",
   max_sequence_counter:

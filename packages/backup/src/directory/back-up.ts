@@ -80,6 +80,12 @@ export async function backUp(directory: BackupDirectory, source: Source, options
   added ??= await directory.add(await source(undefined), how);
   let { catalog, backup } = await directory.catalogWith(added.backup);
   const { clusterId } = backup;
+  // The source has answered for the positions of other ensembles, which say nothing about its own log.
+  if (whyFull !== undefined && continued.length > 0 && !continued.some((one) => one.clusterId === clusterId))
+    whyFull =
+      before.history(clusterId) === undefined
+        ? `This is the first backup of ensemble ${clusterId} here.`
+        : "One is due.";
   const whyAlsoFull = backup.kind === "increment" ? whyNotEnough(added, catalog.history(clusterId)) : undefined;
   if (whyAlsoFull !== undefined) {
     whyFull = whyAlsoFull;

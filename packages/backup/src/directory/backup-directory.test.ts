@@ -174,7 +174,7 @@ describe("a backup into a directory", () => {
     const today = await setUp("2".padStart(16, "0"), before.objects);
     await today.write("today", 10);
     const first = await today.run(11, { incremental: true, keep: 2 });
-    expect(first.whyFull).toMatch(/another ensemble|earlier backup ends/);
+    expect(first.whyFull).toBe("This is the first backup of ensemble 0000000000000002 here.");
     await today.write("tonight", 12);
     expect((await today.run(13, { keep: 2 })).removed).toEqual([]);
     await expect(today.restored()).rejects.toThrow("--ensemble");

@@ -1,8 +1,10 @@
 /** Reads the log entries of a backup directory as one log. Backups may overlap, and may leave gaps. */
+
 import type { LogEntry, LogPosition } from "@rookery/storage";
 import { BackupError } from "@rookery/zookeeper-files";
 import { zxidText } from "@rookery/zookeeper-files/internal";
 import { readBlocks } from "../format.ts";
+import type { OnProgress } from "../share.ts";
 import type { BackupDirectory } from "./backup-directory.ts";
 import { Catalog, type History } from "./catalog.ts";
 import type { Backup } from "./facts.ts";
@@ -11,11 +13,13 @@ import { mayHold } from "./tails.ts";
 /**
  * Yields each entry once, the oldest first, and one ensemble after the other.
  * @param note - Receives a sentence for each gap and each unusable file, and before each of several ensembles.
+ * @param onProgress - Gets the bytes of each entry, and how much of its ensemble's log is done.
  * @throws {@link BackupError} at the end if a file was unusable, or if the directory has only states.
  */
 export async function* entriesOfDirectory(
   directory: BackupDirectory,
   note: (text: string) => void,
+  onProgress: OnProgress = () => {},
 ): AsyncGenerator<LogEntry, void> {
   const { backups, unusable } = await directory.contents();
   let failures = 0;
@@ -27,7 +31,13 @@ export async function* entriesOfDirectory(
   const { histories } = new Catalog(backups);
   for (const history of histories) {
     if (histories.length > 1) note(`Ensemble ${history.clusterId}:`);
-    yield* entriesOfHistory(directory, history, note, fail);
+    const all = [...history.increments, ...history.fulls];
+    const first = all.reduce((least, { from }) => Math.min(least, from.index), Number.POSITIVE_INFINITY);
+    const last = all.reduce((most, { to }) => Math.max(most, to.index), 0);
+    for await (const entry of entriesOfHistory(directory, history, note, fail)) {
+      onProgress(entry.payload.length, (entry.index - first) / (last - first));
+      yield entry;
+    }
   }
   const { name } = directory.store;
   if (failures > 0) throw new BackupError("DAMAGED", `${failures} of the files in ${name} cannot be used.`);

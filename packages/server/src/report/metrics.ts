@@ -181,6 +181,7 @@ function diskOf(sizes: Sizes): Record<string, number> {
     state_used_bytes: stateUsedBytes,
     state_free_bytes: stateBytes - stateUsedBytes,
     log_bytes: logBytes,
+    compaction_rows: sizes.compactedRows ?? 0,
     ...(runs && {
       state_runs: runs.count,
       state_run_bytes: runs.bytes,

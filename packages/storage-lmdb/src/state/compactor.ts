@@ -64,6 +64,10 @@ export class Compactor {
     return this.#copy?.copiedBytes ?? 0;
   }
 
+  get copiedRows(): number {
+    return this.#copy?.copiedRows ?? 0;
+  }
+
   /**
    * Starts a compaction, unless one is under way. Resolves to why it was given up, or to undefined when its copy is
    * active.

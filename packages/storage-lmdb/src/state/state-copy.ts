@@ -42,6 +42,7 @@ export class StateCopy {
   readonly path: string;
   /** The bytes of the keys and values that have been copied. */
   copiedBytes = 0;
+  copiedRows = 0;
   readonly #options: CopyOptions<TableNames>;
   readonly #pageBytes: number;
   #draft: StateDraft | undefined;
@@ -195,6 +196,7 @@ export class StateCopy {
     });
     this.#unflushedBytes += bytes;
     this.copiedBytes += bytes;
+    this.copiedRows += rows.length;
     this.#from = next ?? LEAST;
     if (next === undefined) this.#table++;
     return rows;

@@ -29,6 +29,7 @@ import { LoadBarrier } from "../zookeeper/load-barrier.ts";
 import { isEnsembleOurs, srvrOf } from "../zookeeper/srvr.ts";
 import { openSession, testClientOf } from "./client-session.ts";
 import { GapRelay, GapRepair } from "./gap-repair.ts";
+import { ImportSpace } from "./import-space.ts";
 import { identityOf } from "./initial-import.ts";
 import { LinkCheck, refusalOfMembers } from "./link-check.ts";
 import { appendRest, LiveCopy, tailAfter } from "./live-copy.ts";
@@ -136,17 +137,19 @@ function zooKeeperHandlers({ host }: Context) {
 
 function engineHandlers({ host, signal }: Context, held: SharedResources) {
   const engine = () => opened(held.engine);
+  const space = new ImportSpace(host.settings.dataDir);
   return {
     hasData: () => host.hasData(),
     removeData: () => host.removeData(),
-    importBase(cutover) {
-      if (typeof cutover !== "string")
-        host.logger.info(
-          { code: "TAKEOVER_IMPORTING", mark: cutover.zxid },
-          "importing ZooKeeper's data up to the baseline zxid",
-        );
-      return host.importBase(cutover, signal);
-    },
+    importBase: (cutover) =>
+      space.attempt(() => {
+        if (typeof cutover !== "string")
+          host.logger.info(
+            { code: "TAKEOVER_IMPORTING", mark: cutover.zxid },
+            "importing ZooKeeper's data up to the baseline zxid",
+          );
+        return host.importBase(cutover, signal);
+      }),
     async openEngine() {
       held.engine = await host.openEngine();
     },
@@ -194,7 +197,7 @@ function copyHandlers({ host, agent }: Context, held: SharedResources) {
         endShow = await host.show(() => progressOf(agent, held.copy && factsOf(held.copy), performance.now()));
     },
     async openCopy() {
-      held.copy = await LiveCopy.open(opened(held.engine), host.settings);
+      held.copy = await LiveCopy.open(opened(held.engine), host.settings, host.loggedSteps);
       relay = new GapRelay();
     },
     async offerCopy(isOffered) {

@@ -12,6 +12,7 @@ import { CONFIG_PATH, STAT } from "@rookery/tree/internal";
 import type { ZkTransaction } from "@rookery/zookeeper-files";
 import {
   fromZooKeeper,
+  NO_STEPS,
   readLog,
   Scratch,
   type Steps,
@@ -24,6 +25,7 @@ import { cutoverOf, newSecret } from "../control-znodes.ts";
 import { type Settings, serversOf, votesText } from "../settings.ts";
 import { codeOf, hex, messageOf, TakeoverError } from "../takeover-error.ts";
 import type { Base, Cutover } from "./stage-file.ts";
+import { znodeStep } from "./znode-step.ts";
 
 const CACHE_BYTES = 1 << 20;
 
@@ -48,7 +50,7 @@ export async function importBase(
     throw new TakeoverError("STALE", `${settings.dataDir} has the data of another ensemble.`);
   const cutover = asked === "end" ? { zxid: hex(tree.zxid), timeMs: Date.now(), secret: newSecret() } : asked;
   await installTree(engine, tree, steps);
-  const base = { mark: cutover, digest: await countDigest(engine), hasDigests: isDigestRight !== undefined };
+  const base = { mark: cutover, digest: await countDigest(engine, steps), hasDigests: isDigestRight !== undefined };
   // This id identifies backups of the copy.
   await engine.writeMeta({ ...engine.meta, clusterId: identityOf(settings, base).clusterId });
   return base;
@@ -151,11 +153,12 @@ function cutoverIn(control: ZkNode | undefined): Cutover {
 }
 
 /** Computes the digest now. A member that had to do so after its start would apply entries slowly meanwhile. */
-async function countDigest({ state }: StorageEngine): Promise<number> {
+async function countDigest({ state }: StorageEngine, steps: Steps = NO_STEPS): Promise<number> {
   const tree = new Tree(state, { cacheBytesMax: CACHE_BYTES });
   const snapshot = state.snapshot();
   try {
-    for (const _ of tree.recount(snapshot)) {
+    const onZnode = znodeStep(steps, "computing the digest", snapshot);
+    for (const _ of tree.recount(snapshot, undefined, onZnode)) {
       // Without this, a state that is larger than the page cache would be read with a page fault for each 4 KiB.
       await snapshot.readAhead?.();
       await new Promise(setImmediate);

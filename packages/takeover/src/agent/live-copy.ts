@@ -17,6 +17,8 @@ import {
   epochStartBehind,
   fromZooKeeper,
   LogTail,
+  NO_STEPS,
+  type Steps,
   transactionBehind,
   ZkDigest,
   zxidOf,
@@ -24,6 +26,7 @@ import {
 import { QUESTION } from "../control-znodes.ts";
 import type { Settings } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal, TakeoverError } from "../takeover-error.ts";
+import { znodeStep } from "./znode-step.ts";
 
 const CACHE_BYTES = 64 << 20;
 /** How much goes into one append. */
@@ -54,13 +57,14 @@ export class LiveCopy {
   #busy: Promise<unknown> = Promise.resolve();
 
   /** The engine's log must hold only committed entries. */
-  static async open(engine: StorageEngine, settings: Settings): Promise<LiveCopy> {
+  static async open(engine: StorageEngine, settings: Settings, steps: Steps = NO_STEPS): Promise<LiveCopy> {
     await replay(engine, engine.log.last.index);
     const copy = new LiveCopy(engine, settings, await tailAfter(engine, settings));
     if (!settings.comparesDigests) return copy;
     const snapshot = engine.state.snapshot();
     try {
-      copy.#digest = await ZkDigest.of(contentsOfState(snapshot, settings.dataDir));
+      const onZnode = znodeStep(steps, "computing ZooKeeper's digest", snapshot);
+      copy.#digest = await ZkDigest.of(contentsOfState(snapshot, settings.dataDir), onZnode);
     } finally {
       snapshot.close();
     }

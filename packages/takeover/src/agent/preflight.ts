@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
-import { access, constants, stat, statfs } from "node:fs/promises";
+import { access, constants, stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError } from "@rookery/client";
 import { JuteReader } from "@rookery/protocol/client";
@@ -23,6 +23,7 @@ import { hex, messageOf, TakeoverError } from "../takeover-error.ts";
 import { logDirectory, snapshotDirectory } from "../zookeeper/fence.ts";
 import { membersOfConfig, type Srvr } from "../zookeeper/srvr.ts";
 import { testClientOf } from "./client-session.ts";
+import { freeBytesOfDisk } from "./import-space.ts";
 import { checkCapacity } from "./live-load.ts";
 
 /** The disk space that the engine needs: its log at the default limit, its preallocated files, and its reserve. */
@@ -185,10 +186,10 @@ async function checkDiskSpace(settings: Settings, { znodes }: Srvr, hasCopy: boo
     [dataLogDir, ENGINE_BYTES],
     [dataDir, needed],
   ] as const) {
-    const { bavail, bsize } = await statfs(directory);
-    if (bavail * bsize < bytes)
+    const freeBytes = await freeBytesOfDisk(directory);
+    if (freeBytes < bytes)
       return stop(
-        `${directory} has ${sizeText(bavail * bsize)} of free disk space, and ${sizeText(bytes)} are needed. Free some`,
+        `${directory} has ${sizeText(freeBytes)} of free disk space, and ${sizeText(bytes)} are needed. Free some`,
       );
   }
   return ok(`there is enough disk space for Rookery's data and for a rollback: ${sizeText(needed)}`);

@@ -11,6 +11,7 @@ import { decodeTransaction } from "@rookery/tree/internal";
 import type { ZkTransaction } from "@rookery/zookeeper-files";
 import {
   BLOCKING_LOG,
+  NO_STEPS,
   toZooKeeper,
   writeLog,
   writeSnapshot,
@@ -28,6 +29,7 @@ import { LoadBarrier } from "../zookeeper/load-barrier.ts";
 import { testLoadDirectoryOf } from "../zookeeper/server-control.ts";
 import { capacityFor, type Written } from "./rollback-proof.ts";
 import type { TakeoverRecord } from "./stage-file.ts";
+import { znodeStep } from "./znode-step.ts";
 
 /**
  * The directory in `version-2` that keeps ZooKeeper's files from before the takeover. Beside `version-2` it could be on
@@ -63,6 +65,7 @@ export async function writeSnapshotFile(
   const { files, settings } = disks;
   const capacity = await capacityFor(settings, record);
   const digest = new ZkDigest();
+  const onProgress = znodeStep(disks.loggedSteps ?? NO_STEPS, "writing ZooKeeper's snapshot", engine.state);
   let znodes = 0;
   const onZnode = (znode: StoredZnode) => {
     const { path, kind, data } = znode;
@@ -71,6 +74,7 @@ export async function writeSnapshotFile(
     if ((data?.length ?? 0) > capacity.frameBytesMax) throw tooLarge(`${path} has more data`, capacity);
     digest.addZnode(znode);
     znodes++;
+    onProgress();
   };
   const snapshot = engine.state.snapshot();
   const position = snapshot.applied;

@@ -143,13 +143,14 @@ function hashLongData(wire: Buffer): number {
  * The digest of everything that a store or a snapshot holds, found from its tables alone.
  * The rows must not change meanwhile.
  */
-export function* countState(state: StateReader, scanner: Scanner): Generator<undefined, Digest> {
+export function* countState(state: StateReader, scanner: Scanner, onZnode?: () => void): Generator<undefined, Digest> {
   const sum = new Digest();
   const acl = new AclList(1, OPEN_ACL_BYTES);
   yield* scanner.rows(state, TABLE.node, ALL_KEYS, (key, value) => {
     const node = new Znode("", nameInKey(key) ?? longNameOf(value), parentInKey(key), acl);
     hashNode(node, decodeRecord(node, value).aclId);
     sum.countNode(node, 1);
+    onZnode?.();
   });
   yield* scanner.rows(state, TABLE.acl, ALL_KEYS, (key, value) => {
     // The other rows of this table lead from a list to its id.

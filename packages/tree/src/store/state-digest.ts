@@ -116,9 +116,9 @@ export class StateDigest {
   /**
    * Counts everything that a snapshot of the last commit holds, and adds it to the changes since the state was opened.
    */
-  *recount(snapshot: StateSnapshot, scanner: Scanner): Generator<undefined, void> {
+  *recount(snapshot: StateSnapshot, scanner: Scanner, onZnode?: () => void): Generator<undefined, void> {
     const { committed } = this;
-    const counted = yield* countState(snapshot, scanner);
+    const counted = yield* countState(snapshot, scanner, onZnode);
     // `this.sum` already has all changes since the state was opened. Those that the snapshot contains must not count
     // twice.
     counted.subtract(committed);

@@ -1,4 +1,5 @@
 /** A table on disk that is filled first, and then read by key. Memory has a cache, and one key for each block. */
+import { SLICE_BYTES } from "../steps.ts";
 import { RunReader, RunWriter } from "./runs.ts";
 import type { Scratch, Spool } from "./scratch.ts";
 import { Sorter } from "./sorter.ts";
@@ -21,7 +22,7 @@ export class Lookup {
     this.#sorter = new Sorter(scratch);
   }
 
-  /** Must not be called after {@link get}. */
+  /** Must not be called after {@link seal}. */
   add(key: string, value: Uint8Array): void {
     (this.#sorter as Sorter).add(key, value);
   }
@@ -30,7 +31,7 @@ export class Lookup {
   get(key: string): readonly Buffer[] {
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached;
-    if (this.#sorter !== undefined) this.#index(this.#sorter);
+    if (this.#sorter !== undefined) throw new Error("a lookup was read before it was sealed");
     if (this.#cacheBytes > CACHE_BYTES_MAX) {
       this.#cache.clear();
       this.#cacheBytes = 0;
@@ -59,7 +60,10 @@ export class Lookup {
     return this.#starts[low] ?? 0;
   }
 
-  #index(sorter: Sorter): void {
+  /** Must be called once, before {@link get}. */
+  async seal(): Promise<void> {
+    const sorter = this.#sorter as Sorter;
+    let sliceEnd = SLICE_BYTES;
     const writer = new RunWriter(this.#spool);
     const records = sorter.sorted();
     for (let next = 0; records.top !== undefined; records.advance()) {
@@ -70,6 +74,9 @@ export class Lookup {
         next = writer.position + BLOCK_BYTES;
       }
       writer.add(top.key, top.value());
+      if (writer.position < sliceEnd) continue;
+      sliceEnd = writer.position + SLICE_BYTES;
+      await new Promise(setImmediate);
     }
     writer.end();
     sorter.close();

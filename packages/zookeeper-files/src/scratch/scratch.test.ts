@@ -45,14 +45,25 @@ it("a spool stops before it takes the disk space that a server needs", () => {
   expect(freeBytes >> 20).toBeLessThan(260);
 });
 
-it("a lookup finds all values of a key, also across blocks, and none for another key", () => {
+it("a lookup finds all values of a key, also across blocks, and none for another key", async () => {
   using scratch = new Scratch(testDirectory());
   const lookup = new Lookup(scratch);
   for (let at = 0; at < 6000; at++) lookup.add(`${at % 20}`, Buffer.from(`${at}`));
+  await lookup.seal();
   for (let key = 0; key < 20; key++) {
     expect(lookup.get(`${key}`).map(Number)).toEqual(Array.from({ length: 300 }, (_, at) => 20 * at + key));
   }
   expect(["", "1a", "a"].flatMap((key) => lookup.get(key))).toEqual([]);
+});
+
+it("a large lookup lets other work run while it is indexed", async () => {
+  using scratch = new Scratch(testDirectory());
+  const lookup = new Lookup(scratch);
+  for (let at = 0; at < 6000; at++) lookup.add(`${at}`, Buffer.alloc(100));
+  const order: string[] = [];
+  setImmediate(() => order.push("other work"));
+  await lookup.seal();
+  expect(order).toEqual(["other work"]);
 });
 
 it("a queue of paths gives each back by ascending id, while more are added than memory holds", () => {

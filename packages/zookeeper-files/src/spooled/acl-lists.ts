@@ -73,6 +73,7 @@ export class AclLists {
       this.#byTicket.add(`${tickets.top.value().readDoubleBE(0)}`, value);
       if (done++ % TICKETS_AT_ONCE === 0) await new Promise(setImmediate);
     }
+    await this.#byTicket.seal();
   }
 
   listOf(ticket: number): AclList {

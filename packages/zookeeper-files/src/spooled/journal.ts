@@ -86,6 +86,8 @@ export class Journal implements TreeFacts, Loader<Journal>, ChangeSink {
   async finish(how: Finishing = {}): Promise<{ readonly tree: SpooledTree; readonly digest: ZkDigest | undefined }> {
     const { settles = false, countsQuotas = settles, visit, steps = NO_STEPS } = how;
     for (const path of settles ? SYSTEM_ZNODES.keys() : []) addRequired(this.#records, pathKey(path), ++this.#turn);
+    await this.#lists.seal();
+    await this.#closes.seal();
     const tree = new SpooledTree(this.#scratch, this, countsQuotas ? this.#quotas : new Set());
     const digest = how.needsDigest === true ? new ZkDigest() : undefined;
     const closeOf = (session: bigint, turn: number) => this.#closeOf(session, turn);

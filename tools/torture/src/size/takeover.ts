@@ -18,7 +18,7 @@ const ENV = { ROOKERY_TAKEOVER_CREDENTIALS: "rookery:a-password-of-the-test" };
 const PAUSE_FACTOR_MAX = 1.5;
 /** Each command starts a process, whose CPU time the copies need. */
 const ASK_EVERY_MS = 5000;
-const READY_MS = 600_000;
+const ATTEMPTS = 30;
 const LINE_CHARS_MAX = 200;
 /** Three ZooKeepers with ten million znodes must fit on one machine, so the heaps are nearly full. */
 const HEAP_MIB = { base: 1000, perMillion: 430 };
@@ -47,7 +47,7 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
   const runStep = (name: string, work: () => Promise<unknown>) =>
     steps.run(name, () => reporting(() => agents.map((agent) => `\n      ${lastLineOf(agent)}`).join(""), work));
   // All hosts have the same tree to read, and `status` repeats the other checks on each.
-  await steps.run("the check", () => takeover(first, "check"));
+  await steps.run("the check", () => takeover(first, ["check"], (output) => output.includes("No server serves")));
   await runStep("Rookery copies the data", async () => {
     for (const host of hosts) {
       const command = inCgroup(cgroup, rookeryCommand(["serve", "--config", host.config]));
@@ -66,12 +66,14 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
     );
     await untilSays(first, ["status"], "Next: rookery takeover go");
   });
-  await runStep("the cutover", () => takeover(first, "go"));
+  await runStep("the cutover", () => takeover(first, ["go"], (output) => output.includes("The takeover is refused")));
   // A connection attempt that the cutover has interrupted may leave a session behind, until its timeout.
   await runStep("the rollback's dry run", () => untilSays(first, ["return", "--dry-run"], "have longer timeouts"));
   let announcedMs = 0;
   const { pauseMs } = await runStep("the rollback", async () => {
-    const estimates = [...(await takeover(first, "return")).matchAll(/writes will pause for about (\d+) s/g)];
+    const estimates = [
+      ...(await takeover(first, ["return"], isUnasked)).matchAll(/writes will pause for about (\d+) s/g),
+    ];
     announcedMs = 1000 * Number(estimates.at(-1)?.[1]);
   });
   judge(
@@ -87,6 +89,11 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
     });
   await timed("every ZooKeeper has the same tree", () => Promise.all(hosts.map(compare)));
   cgroup.remove();
+}
+
+/** A server has not answered in time, so that nothing was changed. */
+function isUnasked(output: string): boolean {
+  return output.includes("does not answer. Start it") || output.includes("rookery: The ensemble is ZooKeeper's");
 }
 
 /** Longer than the pause that the rollback announces, as the manual asks. */
@@ -115,31 +122,32 @@ function lastLineOf({ output }: Process): string {
   return output.trimEnd().split("\n").at(-1)?.slice(-LINE_CHARS_MAX) ?? "";
 }
 
-function startCommand({ config }: Server, words: readonly string[]): Process {
-  return start(rookeryCommand(["takeover", ...words, "--config", config]), { env: ENV, input: "" });
-}
-
 /** Repeats a command that changes nothing, until its output has the text. */
-async function untilSays(host: Server, words: readonly string[], text: string): Promise<void> {
-  for (const endMs = performance.now() + READY_MS; ; await sleep(ASK_EVERY_MS)) {
-    const running = startCommand(host, words);
-    await running.exit({ timeoutMs: TIMEOUT_MS });
-    if (running.output.includes(text)) return;
-    if (performance.now() > endMs) throw running.error(`does not say "${text}"`);
-    console.log(`    not yet: ${running.output.trim().replaceAll("\n", " | ")}`);
-  }
+function untilSays(host: Server, words: readonly string[], text: string): Promise<string> {
+  return takeover(host, words, (output) => !output.includes(text));
 }
 
-/** Runs a command that must succeed. Prints its output as it comes, and returns it. */
-async function takeover(host: Server, name: string): Promise<string> {
-  const beganMs = performance.now();
-  const running = startCommand(host, [name]);
-  for (const input of [running.child.stdout, running.child.stderr]) {
-    createInterface({ input }).on("line", (line) =>
-      console.log(`    ${secondsText(performance.now() - beganMs)} > ${line}`),
-    );
+/**
+ * Runs a command that must succeed. Prints its output as it comes, and returns it.
+ * @param isTooEarly - Whether an operator would run it again, as when ZooKeeper has paused for its garbage collection.
+ */
+async function takeover(
+  { config }: Server,
+  words: readonly string[],
+  isTooEarly: (output: string) => boolean = () => false,
+): Promise<string> {
+  for (let attempt = 1; ; attempt++) {
+    const beganMs = performance.now();
+    const running = start(rookeryCommand(["takeover", ...words, "--config", config]), { env: ENV, input: "" });
+    for (const input of [running.child.stdout, running.child.stderr]) {
+      createInterface({ input }).on("line", (line) =>
+        console.log(`    ${secondsText(performance.now() - beganMs)} > ${line}`),
+      );
+    }
+    const { code } = await running.exit({ timeoutMs: TIMEOUT_MS });
+    const isAgain = isTooEarly(running.output);
+    if (!isAgain && code === 0) return running.output;
+    if (!isAgain || attempt === ATTEMPTS) throw running.error(`ended with ${code} in attempt ${attempt}`);
+    await sleep(ASK_EVERY_MS);
   }
-  const { code } = await running.exit({ timeoutMs: TIMEOUT_MS });
-  if (code !== 0) throw running.error(`ended with ${code}`);
-  return running.output;
 }
