@@ -47,7 +47,9 @@ export async function runTakeover({ directory, znodes }: SizeOptions): Promise<v
   const runStep = (name: string, work: () => Promise<unknown>) =>
     steps.run(name, () => reporting(() => agents.map((agent) => `\n      ${lastLineOf(agent)}`).join(""), work));
   // All hosts have the same tree to read, and `status` repeats the other checks on each.
-  await steps.run("the check", () => takeover(first, ["check"], (output) => output.includes("No server serves")));
+  await steps.run("the check", () =>
+    takeover(first, ["check"], (output) => !output.includes("Rookery can") || output.includes("try again")),
+  );
   await runStep("Rookery copies the data", async () => {
     for (const host of hosts) {
       const command = inCgroup(cgroup, rookeryCommand(["serve", "--config", host.config]));
