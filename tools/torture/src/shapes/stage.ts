@@ -6,8 +6,8 @@ import { type Cgroup, createCgroup, inCgroup } from "@rookery/testkit/cgroups";
 import { freePort, HOST } from "@rookery/testkit/ports";
 import { start } from "@rookery/testkit/process";
 import { planEnsemble, rookery, rookeryCommand, Server, type Settings } from "@rookery/testkit/server";
+import { demand, secondsText } from "../size/report.ts";
 import { anonymousMib, TIMEOUT_MS } from "../size/site.ts";
-import { demand, secondsText } from "../size/steps.ts";
 import type { Seen } from "./bystander.ts";
 
 export interface Plan {
