@@ -658,8 +658,7 @@ export class Tree {
     for (const path of session.ephemerals) {
       const packed = znodes.next().value as PackedZnode;
       const held = this.cache.held(path);
-      // This comes first, since it may change the znode itself, if that shows a quota's usage.
-      this.quotas.onDeleting(path, (held ?? packed).dataLength);
+      this.quotas.onDeleting(path, packed.dataLength);
       if (held === undefined || this.isSettled(held)) this.deletePacked(path, packed, held);
       else this.deleteObject(held);
       if (!isStep()) continue;

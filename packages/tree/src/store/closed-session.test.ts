@@ -94,6 +94,26 @@ describe("the close of a session with more ephemerals than a step handles", () =
     await fc.assert(fc.asyncProperty(draws, fc.constantFrom(0, 1 << 20), run), { numRuns: 40 });
   });
 
+  it("charges a quota the same for an ephemeral usage, whether or not that is in the cache", async () => {
+    const outer = "/zookeeper/quota/zookeeper";
+    const members = [new Member(), new Member({ tree: { step: 1 } }), new Member({ tree: { step: 1 } })];
+    for (const member of members) {
+      member.createSession(1n);
+      for (const path of ["/a", QUOTA, outer]) member.do({ op: "create", path });
+      for (const quota of [QUOTA, outer])
+        member.do({ op: "create", path: `${quota}/zookeeper_limits`, data: bytes("count=99") });
+      member.do({ op: "create", path: `${outer}/zookeeper_stats` });
+      member.do({ op: "create", path: "/a/0", data: bytes("0123456789"), flags: CreateFlag.EPHEMERAL });
+      member.do({ op: "create", path: `${QUOTA}/zookeeper_stats`, flags: CreateFlag.EPHEMERAL });
+      await member.commit();
+      await member.restart();
+      if (member === members[2]) member.tree.find(`${QUOTA}/zookeeper_stats`);
+      member.applyEncoded(closeOf(1n));
+    }
+    const seen = members.map(({ tree }) => [tree.find(`${outer}/zookeeper_stats`)?.data()?.toString(), tree.digest]);
+    expect(seen).toEqual([seen[0], seen[0], seen[0]]);
+  });
+
   it("reads the ephemerals while the tree may be read, and makes no object for them", async () => {
     const member = await withEphemerals(1000);
     const close = closeOf(1n);

@@ -262,10 +262,14 @@ function* closing(tree: Tree, id: bigint, named: readonly string[]): Generator<u
   }
 }
 
-/** The session, if the close deletes all its ephemerals, and they are more than one step handles. */
+/**
+ * The session, if the close deletes all its ephemerals, and they are more than one step handles. None may show a
+ * quota's usage: the other deletes must find and change that, and a close in bulk hides all rows from its start.
+ */
 export function closedInBulk(tree: Tree, id: bigint, named: readonly string[]): TreeSession | undefined {
   const session = tree.sessions.get(id);
-  return named.length === 0 && (session?.ephemerals.size ?? 0) > tree.step ? session : undefined;
+  if (session === undefined || named.length > 0 || session.ephemerals.size <= tree.step) return undefined;
+  return tree.quotas.hasUsageIn(session.ephemerals) ? undefined : session;
 }
 
 /**

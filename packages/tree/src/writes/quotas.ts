@@ -81,6 +81,11 @@ export class Quotas {
     });
   }
 
+  /** Whether one of these znodes shows the usage of a quota. */
+  hasUsageIn(paths: ReadonlySet<string>): boolean {
+    return [...this.limits.values()].some(({ path }) => paths.has(ROOT + path + STATS));
+  }
+
   onCreated(node: Znode, parent: Znode): void {
     if (parent.path.startsWith(ROOT)) this.onQuotaNode(node);
     if (this.limits.size !== 0) this.charge(node.path, 1, node.dataLength);
