@@ -150,7 +150,7 @@ export class Applier implements StateMachine {
       const rest = proposed?.change.type === "multi" ? undefined : fetchInTurns(this.parts.base.tree, this.prepared);
       // mutation: fetch-before-apply
       if (rest !== undefined) {
-        this.fetchRest(rest, this.prepared);
+        this.fetchRest(rest);
         return false;
       }
     }
@@ -180,13 +180,14 @@ export class Applier implements StateMachine {
 
   /**
    * Fetches the transaction's remaining znodes in time slices, while reads are answered. It ends early if a snapshot
-   * replaces the tree. A session may have any number of znodes, so its close also begins before those reads get stale.
+   * replaces the tree. A close in bulk may have any number of znodes, so it also begins before those reads get stale.
+   * It then reads the others in time slices of its own, which a smaller close would not.
    */
-  private fetchRest(rest: Iterator<undefined, void>, { change }: Transaction): void {
+  private fetchRest(rest: Iterator<undefined, void>): void {
     const { base, replication, role } = this.parts;
     const { tree } = base;
     // mutation: close-begins-in-time
-    const mustBegin = () => change.type === "closeSession" && role.isFallingBehind;
+    const mustBegin = () => tree.isClosingInBulk && role.isFallingBehind;
     function* steps(): Generator<undefined, void> {
       while (base.tree === tree && !replication.installing && !mustBegin() && rest.next().done !== true) yield;
     }

@@ -105,6 +105,29 @@ it("a follower reads a long transaction's znodes before it holds up other reads,
   expect(stepsLeft).toBeGreaterThan(0);
 });
 
+it("a follower that falls behind still reads in time slices for a close that it applies in one", async () => {
+  const cluster = await Cluster.start();
+  const sid = cluster.followers[0] as number;
+  const owner = await cluster.open(cluster.leader, { timeoutMs: 20_000 });
+  await cluster.ask(owner, ...Array.from({ length: 900 }, (_, at) => requests.create(at + 1, `/e${at}`, "", 1)));
+  await cluster.rows(sid);
+  cluster.crash(sid);
+  await cluster.restart(sid);
+  await cluster.untilAllServe();
+  const { base, role } = cluster.member(sid);
+  vi.spyOn(role, "isFallingBehind", "get").mockReturnValue(true);
+  const { state } = cluster.engine(sid);
+  const get = state.get.bind(state);
+  const reads = { before: 0, whileApplying: 0 };
+  state.get = (table, key) => {
+    if (table === TABLE.node) reads[base.tree.busy ? "whileApplying" : "before"]++;
+    return get(table, key);
+  };
+  owner.send(requests.close(901));
+  await cluster.until(() => base.tree.ephemeralCount === 0);
+  expect(reads).toEqual({ before: 900, whileApplying: 0 });
+});
+
 const ping = () => request(Xid.ping, OpCode.ping, undefined);
 const read = (path: string) => ({ path, watch: false });
 const watches = { relativeZxid: 1n << 60n, dataWatches: ["/a/b/c"], existWatches: ["/a/x"], childWatches: ["/a/b/d"] };
