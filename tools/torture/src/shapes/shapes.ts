@@ -13,6 +13,8 @@ const TOP = "/shape";
 const DATA = Buffer.alloc(DATA_BYTES, "v");
 const BATCHES_IN_FLIGHT = 2;
 const SESSION_MS = 40_000;
+/** By default, the client refuses a reply with a million names. */
+const REPLY_BYTES_MAX = 1 << 30;
 /** The default of `znode.container.maxPerMinute`. */
 const COLLECTED_PER_MINUTE = 10_000;
 const COLLECTION_MS_MAX = 180_000;
@@ -43,7 +45,7 @@ async function ephemerals(stage: Stage, { znodes, parents, scattered }: Size): P
   // A client that waits longer than its timeout for a server gives its session up.
   const session = owner.detach();
   await stage.restart();
-  owner = await connect(address, { sessionTimeoutMs: SESSION_MS, session });
+  owner = await connect(address, { sessionTimeoutMs: SESSION_MS, session, replyBytesMax: REPLY_BYTES_MAX });
   await stage.step("getEphemerals", async () => expectCount((await owner.getEphemerals()).length, znodes));
   await stage.step("dump", async () => expectNames(await fourLetterWord(port, "dump", TIMEOUT_MS), znodes));
   await stage.step("admin dump", async () => expectNames(await stage.get("/commands/dump"), znodes));
@@ -77,7 +79,10 @@ function children(stage: Stage, { znodes, scattered }: Size): Promise<void> {
     await client.create(TOP);
     await stage.step("create", () => fill(client, znodes, (znode) => `${TOP}/${nameOf(znode, scattered)}`));
     await stage.step("stat", async () => expectCount((await client.exists(TOP))?.numChildren, znodes));
-    await stage.step("getChildren", async () => expectCount((await client.getChildren(TOP)).children.length, znodes));
+    await stage.step("getChildren", async () => {
+      await using reader = await connect(stage.server.address, { replyBytesMax: REPLY_BYTES_MAX });
+      expectCount((await reader.getChildren(TOP)).children.length, znodes);
+    });
     await stage.step("pages", async () => expectCount(await countInPages(client, TOP), znodes));
     await stage.step("console", async () => {
       for (const route of ["znode", "children", "jobs"]) await stage.get(`/console/api/${route}?path=${TOP}`);
