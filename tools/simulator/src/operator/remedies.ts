@@ -72,7 +72,8 @@ export function* followRemedies(world: Machines): Story {
       performed(advice.filter((one) => !isAlignment(one))) ||
       performed(advice.filter(isAlignment)) ||
       connectRejected(world) ||
-      stopTwinsOfServing(world);
+      stopTwinsOfServing(world) ||
+      Number(stopStandIns(world));
     world.counts.remedies += done;
     idleRounds = done > 0 ? 0 : idleRounds + 1;
     const recoveries = advice.flatMap(({ remedy }) => (remedy.action === "recover" ? [remedy] : []));
@@ -126,6 +127,14 @@ function stopTwinsOfServing(world: Machines): number {
     const remedy = world.member(machine.host)?.identity?.whyRefused?.remedies[0];
     return remedy?.action === "stopTwin" && perform(world, machine, remedy);
   }).length;
+}
+
+/**
+ * A retired machine that was emptied may have taken the place of an absent member. The ensemble is then whole, and asks
+ * for nothing. The operator wants that member on its own machine.
+ */
+function stopStandIns(world: Machines): boolean {
+  return switchOff(world, ({ host }) => world.serves(host) && world.clusterId(host) === world.checker.clusterId);
 }
 
 /** The end of a log may move while the advice stays the same. */
