@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Cluster, ensembleOf } from "../test/cluster.ts";
+import { Cluster, chainOf, ensembleOf } from "../test/cluster.ts";
 import {
   ack,
   ackEpoch,
+  append,
   heartbeat,
   history,
   join,
@@ -13,7 +14,8 @@ import {
   newEpoch,
   rowsOf,
 } from "../test/lone.ts";
-import type { Entry, Founder, Hail } from "./types.ts";
+import { storedForm } from "./translation.ts";
+import { type Entry, type Founder, GENESIS, type Hail } from "./types.ts";
 
 const FOUNDERS: readonly Founder[] = [1, 2, 3].map((sid) => ({ sid, nonce: sid * 100 + 1 }));
 
@@ -127,6 +129,33 @@ describe("bootstrapping an ensemble (D11)", () => {
     });
     lone.hear(1, hail(1, { founders, belongs: true }));
     expect(lone.stores).toMatchObject([{ type: "promise", promises: { founders, belongs } }]);
+  });
+
+  // kills mutation: half-replaced-is-lost
+  it("a server without a leader counts a disk as lost while its replacement is unfinished", () => {
+    const lone = new Lone({ sid: 1 });
+    const before = { version: { epoch: 1, counter: 1 }, members: ensembleOf(3), disks: FOUNDERS };
+    const after = { ...before, disks: FOUNDERS.map((one) => (one.sid === 3 ? { sid: 3, nonce: 999 } : one)) };
+    const [start] = history({ epoch: 1, leader: 2, writes: 0 }) as [Entry];
+    const bare = { index: 2, epoch: 1, counter: 1, ...storedForm([before, after]) };
+    lone.led(2, 1, GENESIS);
+    lone.hear(2, append(1, GENESIS, [start, { ...bare, chain: chainOf(start.chain, bare) }]));
+    lone.persist();
+    lone.hear(3, hail(3, { nonce: 999, founders: FOUNDERS, belongs: true }));
+    lone.core.linkDown(lone.now, 2);
+    expect(lone.core.lostDisks).toEqual([{ sid: 3, why: "noLeader" }]);
+  });
+
+  // kills mutation: joined-restore-waits
+  it.each([
+    [true, "looking"],
+    [false, "leading"],
+  ])("a server whose log is another's restore (%s), and whose lines name only itself, is %s", (awaitsMembers, role) => {
+    const log = history({ epoch: 1, leader: 2, writes: 1 });
+    const lone = new Lone({ sid: 1, members: ensembleOf(1), log, awaitsMembers });
+    lone.wait(lone.heartbeatMs);
+    lone.persist();
+    expect(lone.core.role.role).toBe(role);
   });
 
   it("a bootstrap does not wait for observers, which take part without being initial members", () => {

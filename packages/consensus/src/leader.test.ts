@@ -757,6 +757,26 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.snapshots).toEqual([2, 3, 1, 3]);
   });
 
+  // kills mutation: rejoin-ends-snapshot
+  it("a learner that rejoins with a snapshot installed gets entries, and no further snapshot", () => {
+    const lone = new Lone({ sid: 3, members: ensembleOf(3) });
+    lone.lead([2]);
+    propose(lone, "a", "b");
+    lone.persist();
+    lone.hear(2, ack(1, 3));
+    lone.apply(3);
+    lone.core.trimmed(4);
+    lone.hear(1, join());
+    lone.hear(1, ackEpoch(1));
+    expect(lone.snapshots).toEqual([1]);
+    lone.hear(1, join());
+    lone.hear(1, { ...ackEpoch(1), last: lone.core.last, epochs: lone.core.epochs });
+    expect(lone.snapshotsCancelled).toEqual([1]);
+    lone.taken("append");
+    propose(lone, "c");
+    expect(lone.taken("append").filter(({ to }) => to === 1)).toMatchObject([{ message: { prev: { index: 3 } } }]);
+  });
+
   it("a learner that threw its snapshot away, having left and rejoined over the same link, is sent another", () => {
     const lone = new Lone({ sid: 3, members: ensembleOf(3) });
     lone.lead([2]);

@@ -51,6 +51,7 @@ export interface LoneOptions {
   readonly jitterSeed?: number;
   readonly vouched?: boolean;
   readonly autocreate?: boolean;
+  readonly awaitsMembers?: boolean;
   readonly guests?: boolean;
   readonly replacesDisks?: boolean;
   /** The peers that have a connection from the start. By default all have one. */
@@ -124,6 +125,7 @@ export class Lone {
         epochs: rowsOf(log),
         vouched: options.vouched ?? false,
         autocreate: options.autocreate,
+        awaitsMembers: options.awaitsMembers,
       },
       this.now,
     );
