@@ -21,6 +21,7 @@ function started(lines: readonly EnsembleMember[], logged: readonly EnsembleMemb
 describe("a server whose lines differ from its log", () => {
   const logged = on("a", "b", "c");
 
+  // kills mutation: lines-decide-addresses
   it("a server calls and publishes its lines, with their client addresses, if all have changed", () => {
     const locations = started(on("x", "y", "z"), logged);
     expect(locations.locate(logged)).toEqual(on("x", "y", "z"));

@@ -8,7 +8,7 @@ import { fullLogs } from "./full-logs.ts";
 import { localSessions } from "./local-sessions.ts";
 import { QUOTAS_PLAN, quotas } from "./quotas.ts";
 import { readOnlyMode } from "./read-only-mode.ts";
-import { slowCatchUp } from "./slow-catch-up.ts";
+import { SLOW_CATCH_UP_PLAN, slowCatchUp } from "./slow-catch-up.ts";
 import { SLOW_RECEIVER_PLAN, slowReceiver } from "./slow-receiver.ts";
 
 /** A seed selects its story by its remainder. */
@@ -23,6 +23,11 @@ const STORIES: readonly ((world: World) => Story)[] = [
   drains,
   quotas,
 ];
+const PLANS = new Map<(typeof STORIES)[number], ConstructorParameters<typeof World>[2]>([
+  [slowCatchUp, SLOW_CATCH_UP_PLAN],
+  [slowReceiver, SLOW_RECEIVER_PLAN],
+  [quotas, QUOTAS_PLAN],
+]);
 /** Low seeds choose among fewer stories, so that a new story does not change what they do. */
 const EARLIER = [
   { seedMax: 1000, stories: 4 },
@@ -38,8 +43,7 @@ export function runBackground(
   { trace }: { readonly trace?: (line: string) => void } = {},
 ): Promise<EnsemblesResult> {
   const story = backgroundStoryOf(seed);
-  const plan = story === slowReceiver ? SLOW_RECEIVER_PLAN : story === quotas ? QUOTAS_PLAN : {};
-  return runStory(new World(seed, trace, { logEntriesKept: 0, ...plan }), story);
+  return runStory(new World(seed, trace, { logEntriesKept: 0, ...PLANS.get(story) }), story);
 }
 
 export function backgroundStoryOf(seed: number): (typeof STORIES)[number] {

@@ -10,6 +10,8 @@ const ALONE_MS = 3000;
 /** The missed writes take several seconds on the narrow link, and each of them far less than an election timeout. */
 const MISSED = { writes: 60, nameBytes: 400, bytesPerMs: 6 };
 const CATCH_UP_MS = 30_000;
+/** The missed writes come in several appends, so that a server can have some of them. */
+export const SLOW_CATCH_UP_PLAN = { limits: { appendBytes: 2000 } };
 
 export function* slowCatchUp(world: World): Story {
   const { chance, links } = world;
