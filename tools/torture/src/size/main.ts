@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { exitOnSignals, temporaryDirectory } from "@rookery/testkit/cleanup";
 import { describeFlags, readFlags, someOf, text, UsageError, type Values, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
-import { BACKUP_INTERVAL_SECONDS } from "./manual.ts";
+import { BACKUP_INTERVAL_SECONDS, SERVER_MIB } from "./manual.ts";
 import { runOperation } from "./operation.ts";
 import { demandAllBounds } from "./report.ts";
 import { runTakeover } from "./takeover.ts";
@@ -14,6 +14,12 @@ const PARTS = { operation: runOperation, takeover: runTakeover };
 const FLAGS = {
   parts: someOf("the parts to run", Object.keys(PARTS)),
   znodes: wholeNumber(`beside the large directory; rounded up to a multiple of ${BATCH}`, 1_000_000, 10_000, 1e8),
+  "server-mib": wholeNumber(
+    "of memory for each server of the operation, with its page cache",
+    SERVER_MIB,
+    256,
+    1 << 20,
+  ),
   "backup-interval-seconds": wholeNumber("between the first two backups, at least", BACKUP_INTERVAL_SECONDS, 0, 86_400),
   directory: text("a new directory, which keeps the backups and the servers' output", "path"),
 };
@@ -47,6 +53,7 @@ async function run(flags: Values<typeof FLAGS>): Promise<void> {
     await runPart({
       directory,
       znodes: BATCH * Math.ceil(flags.znodes / BATCH),
+      serverMib: flags["server-mib"],
       backupIntervalSeconds: flags["backup-interval-seconds"],
     });
   }

@@ -14,6 +14,7 @@ import { compareTree, type Expected, fill, WIDE, WIDE_CHILDREN, withClient } fro
 export interface SizeOptions {
   readonly directory: string;
   readonly znodes: number;
+  readonly serverMib: number;
   readonly backupIntervalSeconds: number;
 }
 
@@ -21,7 +22,7 @@ export interface SizeOptions {
 const BURST = { values: 1300, bytes: 500_000 };
 
 export async function runOperation(options: SizeOptions): Promise<void> {
-  const site = new Site(options.directory, options.znodes);
+  const site = new Site(options.directory, options.znodes, options.serverMib);
   const servers = [await site.plan("1", 1), await site.plan("2", 2), await site.plan("3", 3)];
   const lines: Record<string, string> = { initLimit: "10", syncLimit: "5" };
   for (const id of [1, 2, 3]) lines[`server.${id}`] = await peerAddress();

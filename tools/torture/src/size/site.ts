@@ -6,7 +6,7 @@ import { freePort, HOST } from "@rookery/testkit/ports";
 import { type Ended, NotRun, start, until } from "@rookery/testkit/process";
 import { modeOf, rookery, rookeryCommand, Server, type Settings } from "@rookery/testkit/server";
 import { PoweredDisk } from "../power.ts";
-import { commandMib, SERVER_MIB, volumeMib } from "./manual.ts";
+import { commandMib, volumeMib } from "./manual.ts";
 import { demand, judge, secondsText } from "./report.ts";
 
 /** It only catches hangs. */
@@ -26,21 +26,23 @@ const DEFAULTS: Settings = { maxClientCnxns: undefined, "4lw.commands.whitelist"
 export class Site {
   readonly directory: string;
   readonly #znodes: number;
+  readonly #serverMib: number;
   readonly #adminPorts = new Map<Server, number>();
   readonly #disks = new Map<Server, PoweredDisk>();
   #cgroups = 0;
 
-  constructor(directory: string, znodes: number) {
+  constructor(directory: string, znodes: number, serverMib: number) {
     if (!PoweredDisk.isPossible()) throw new NotRun("needs root, loop devices, mkfs.ext4 and perl");
     this.directory = directory;
     this.#znodes = znodes;
+    this.#serverMib = serverMib;
   }
 
   /** A server on an empty volume, not started. Its log is in `NAME.log`. */
   async plan(name: string, id?: number): Promise<Server> {
     const disk = new PoweredDisk(join(this.directory, `volume-${name}`), `${volumeMib(this.#znodes)}m`, () => false);
     await disk.bypassCache();
-    const cgroup = this.cgroup(SERVER_MIB);
+    const cgroup = this.cgroup(this.#serverMib);
     const adminPort = await freePort();
     const server = new Server(await freePort(), {
       ...(id !== undefined && { id }),
