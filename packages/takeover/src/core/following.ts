@@ -18,6 +18,7 @@ import { localAddress, serversOf } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
 import type { Srvr } from "../zookeeper/srvr.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { CatchUp } from "./catch-up.ts";
 import { ignoringFailure, perform, type Task } from "./machine.ts";
 import type { CopyFacts } from "./operations.ts";
 
@@ -53,6 +54,7 @@ export type FollowOutcome =
 
 export class FollowingStage {
   readonly #agent: AgentState;
+  readonly #catchUp = new CatchUp();
   #hasCopy = false;
   /** When the server last answered, and when the copy was opened. */
   #heardMs: number;
@@ -122,9 +124,15 @@ export class FollowingStage {
     }
     if (!this.#hasCopy || hex(cutover) !== agent.record.base?.mark.zxid) return yield* this.#begin();
     if (this.#gap !== undefined) return yield* this.#repairGap(this.#gap);
-    if (yield* this.#readLog(applied)) return 0;
-    this.#corruptMs = undefined;
+    const hasMore = yield* this.#readLog(applied);
     const { zxid } = yield* perform("copyFacts");
+    if (hasMore) {
+      const text = this.#catchUp.report(transactionsBetween(zxid, applied), agent.nowMs);
+      if (text !== undefined) yield* perform("say", text);
+      return 0;
+    }
+    this.#catchUp.end();
+    this.#corruptMs = undefined;
     // A leader shows the first zxid of its epoch, which no transaction has.
     const isCaughtUp = zxid >= applied || (applied & 0xffff_ffffn) === 0n;
     // Under load a follower's log is always a little behind what it has applied.
@@ -414,6 +422,11 @@ export function isCopyFresh({ copy }: AgentState, nowMs: number): boolean {
   return nowMs - copy.caughtUpMs < RETRY_MS;
 }
 
+/** Across epochs, only those of the later one are known. */
+function transactionsBetween(from: bigint, to: bigint): number {
+  return Math.max(0, Number(from >> 32n === to >> 32n ? to - from : to & 0xffff_ffffn));
+}
+
 export function progressOf(agent: AgentState, copy: CopyFacts | undefined, nowMs: number): Progress {
   const { id, problem } = agent;
   const { applied, caughtUpMs, isImporting } = agent.copy;
@@ -428,8 +441,7 @@ export function progressOf(agent: AgentState, copy: CopyFacts | undefined, nowMs
     };
   }
   const behindMs = Math.round(nowMs - caughtUpMs);
-  const isSameEpoch = copy.zxid >> 32n === applied >> 32n;
-  const behind = Math.max(0, Number(isSameEpoch ? applied - copy.zxid : applied & 0xffff_ffffn));
+  const behind = transactionsBetween(copy.zxid, applied);
   const compared = copy.compared === 0 ? "" : `; ${copy.compared.toLocaleString("en")} digests compared, all equal`;
   const text = `Rookery follows ZooKeeper's server ${id} at zxid ${hex(copy.zxid)}, ${(behindMs / 1000).toFixed(1)} s behind${compared}.`;
   return {
