@@ -17,7 +17,7 @@ export class CatchUp {
     return `${text}, about ${Math.ceil((behind * (nowMs - last.atMs)) / gained / 60_000)} min left.`;
   }
 
-  /** The copy has caught up. */
+  /** The copy has caught up, or was interrupted. */
   end(): void {
     this.#last = undefined;
   }

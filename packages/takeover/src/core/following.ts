@@ -155,6 +155,7 @@ export class FollowingStage {
 
   *#repairGap(gap: Error): Task<number> {
     const agent = this.#agent;
+    this.#catchUp.end();
     const view = yield* perform("readControl", false);
     const { state, missing } = yield* perform("repairGap", view.statuses);
     agent.missing = state === "waiting" ? missing : undefined;
@@ -358,6 +359,7 @@ export class FollowingStage {
 
   *#drop(): Task<void> {
     const agent = this.#agent;
+    this.#catchUp.end();
     this.#hasCopy = false;
     yield* perform("closeCopy");
     yield* perform("endLinkCheck");
@@ -370,6 +372,7 @@ export class FollowingStage {
 
   *#failed(error: unknown): Task<FollowOutcome | number> {
     const agent = this.#agent;
+    this.#catchUp.end();
     if (agent.isStopping) return 0;
     if (isUnanswered(error)) return yield* this.#unanswered();
     const code = codeOf(error);
