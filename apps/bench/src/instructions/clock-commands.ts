@@ -5,3 +5,5 @@ export const STEP = ".";
 export const STEP_MS = 50;
 /** Runs a full garbage collection. */
 export const COLLECT = "c";
+/** Collects the young generation. */
+export const SCAVENGE = "y";

@@ -6,7 +6,7 @@ import { Connection, exchange } from "../load/connection.ts";
 import { planEnsemble, type Subject } from "../peers/servers.ts";
 import { makeDirectory } from "../system/processes.ts";
 import { beginCounting, cleanUpAfter, endCounting, underCallgrind } from "./callgrind.ts";
-import { COLLECT, STEP } from "./clock-commands.ts";
+import { COLLECT, SCAVENGE, STEP } from "./clock-commands.ts";
 import type { Load, Traffic } from "./loads.ts";
 import { Lockstep } from "./lockstep.ts";
 import { type Profile, perRequest } from "./profile.ts";
@@ -70,9 +70,17 @@ export async function countInstructions(subject: Subject, load: Load, data: stri
     lockstep.tell(COLLECT);
     await rounds(ROUNDS_AFTER_COLLECTION);
 
+    // One young collection takes 2 % of the count. With one at each end, their number depends only on what the counted
+    // rounds allocate.
+    const scavenge = () => {
+      lockstep.tell(SCAVENGE);
+      return lockstep.pass();
+    };
+    await scavenge();
     const pids = counted.map((server) => server.process.pid);
     await lockstep.release(() => Promise.all(pids.map((pid) => beginCounting(pid, directory))));
     await rounds(COUNTED_ROUNDS);
+    await scavenge();
     const profiles = await lockstep.release(() => Promise.all(pids.map((pid) => endCounting(pid, directory))));
     const requests = COUNTED_ROUNDS * load.connections * load.depth * (load.repeats ?? 1);
     return new Map(profiles.map((profile, at) => [modes[at] as string, perRequest(profile, requests)]));

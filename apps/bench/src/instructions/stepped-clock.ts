@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from "node:module";
 import promises from "node:timers/promises";
 import { getHeapCodeStatistics } from "node:v8";
 import { isMainThread } from "node:worker_threads";
-import { COLLECT, STEP, STEP_MS } from "./clock-commands.ts";
+import { COLLECT, SCAVENGE, STEP, STEP_MS } from "./clock-commands.ts";
 
 type Task = (...args: readonly unknown[]) => void;
 
@@ -54,6 +54,7 @@ if (isMainThread) {
     for (const command of commands.toString("latin1")) {
       if (command === STEP) step();
       else if (command === COLLECT) collect();
+      else if (command === SCAVENGE) globalThis.gc?.({ type: "minor" });
     }
   });
 }
