@@ -148,16 +148,17 @@ export function serverError(
   const name = errorName(err);
   const code = codeOf(err);
   const about = path === undefined ? operation : `${operation} ${path}`;
-  const text =
-    code === "UNKNOWN"
-      ? `error ${err}`
-      : code === "NO_NODE" && operation === "create" && path !== undefined
-        ? missingParent(path)
-        : code === "NO_AUTH" && operation === "setData"
-          ? `${TEXTS.NO_AUTH}. ${DATA_AT_CONTAINER}`
-          : `${TEXTS[code] ?? name}`;
+  const text = code === "UNKNOWN" ? `error ${err}` : (explanationOf(code, operation, path) ?? name);
   const outcome = isWrite && OUTCOME_UNKNOWN_CODES.has(code) ? "unknown" : "not-applied";
   return new CoordinationError(code, `${about}: ${text}`, { operation, path, outcome });
+}
+
+function explanationOf(code: CoordinationErrorCode, operation: string, path: string | undefined): string | undefined {
+  if (code === "NO_NODE" && operation === "create" && path !== undefined) return missingParent(path);
+  if (code === "NO_AUTH" && operation === "setData") return `${TEXTS.NO_AUTH}. ${DATA_AT_CONTAINER}`;
+  if (code === "BAD_ARGUMENTS" && operation === "multiRead")
+    return "the batch is too large: read less at once, or raise multiRead.maxOps (1000) or multiRead.maxResponseBytes on the servers";
+  return TEXTS[code];
 }
 
 function missingParent(path: string): string {

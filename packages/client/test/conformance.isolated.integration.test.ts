@@ -275,6 +275,16 @@ describe("transactions", () => {
     expect(missing).toMatchObject({ code: "NO_NODE", path: "/nope" });
     expect(children).toEqual(["a"]);
   });
+
+  it("a read batch above the servers' limit fails with an error that names the setting", async () => {
+    await using zk = await open();
+    const batch = zk.reads();
+    for (let count = 0; count < 1001; count++) batch.get("/");
+    await expect(batch.commit()).rejects.toMatchObject({
+      code: "BAD_ARGUMENTS",
+      message: expect.stringContaining("multiRead.maxOps"),
+    });
+  });
 });
 
 describe("one-shot watches", () => {

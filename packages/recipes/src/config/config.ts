@@ -126,8 +126,8 @@ const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES,
  * allowed. While there is no
  * connection, the values are those seen last. After that, also in another session, the differences are reported.
  *
- * All values together must fit in one reply (`replyBytesMax`; servers allow about 1 MB). A configuration needs
- * ZooKeeper 3.6 or later.
+ * All values together must fit in one reply (`replyBytesMax`; servers allow about 1 MB). More than 999 settings need
+ * a larger `multiRead.maxOps` on the servers. A configuration needs ZooKeeper 3.6 or later.
  * Layout: `<path>/<name>` with the value as UTF-8 text, which any tool can read and write.
  */
 export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
