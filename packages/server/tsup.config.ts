@@ -14,6 +14,7 @@ export default defineConfig([
     entry: {
       index: "src/index.ts",
       internal: "src/internal.ts",
+      settings: "src/settings.ts",
       "testing/index": "src/testing/index.ts",
       // The I/O threads look for this file beside the chunk that starts them.
       "io-worker": "src/net/threads/io-worker.ts",

@@ -13,7 +13,7 @@ import { completion, SHELLS } from "./commands/completion.ts";
 import { addDigest } from "./commands/digest.ts";
 import { addDrain } from "./commands/drain.ts";
 import { addRestoreSubtree } from "./commands/restore-subtree.ts";
-import { type ServeRequest, serve } from "./commands/serve.ts";
+import type { ServeRequest } from "./commands/serve.ts";
 import { addShell } from "./commands/shell.ts";
 import { addStatus } from "./commands/status.ts";
 import { addBackupCommands, recordRefusedBackup } from "./commands/stored-data.ts";
@@ -115,6 +115,7 @@ function addServe(program: Command, done: (code: number) => void): void {
       if (extra !== undefined) {
         command.error(`error: serve takes no '${extra}': a configuration file is given as --config ${extra}`);
       }
+      const { serve } = await import("./commands/serve.ts");
       done(await serve(requestOf(options)));
     });
   for (const key of SETTING_KEYS) {

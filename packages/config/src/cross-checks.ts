@@ -1,7 +1,7 @@
 /** Validates combinations of settings. */
 
 import { closest } from "@rookery/protocol/internal";
-import { FOUR_LETTER_WORDS } from "@rookery/server/internal";
+import { FOUR_LETTER_WORDS } from "@rookery/server/internal/settings";
 import { type Finding, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import { isUndecoded, NOT_TEXT } from "@rookery/credentials/internal";
-import { type MemberEntry as AnyMemberEntry, DEFAULT_OPTIONS, membership } from "@rookery/server/internal";
+import { type MemberEntry as AnyMemberEntry, DEFAULT_OPTIONS, membership } from "@rookery/server/internal/settings";
 import {
   type Assignment,
   type ConfigurationInput,

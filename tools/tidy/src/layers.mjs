@@ -14,7 +14,7 @@ const SERVER_LAYERS = [
   ["sockets/"],
   ["secure/"],
   ["options.ts", "sasl/"],
-  ["ensemble/", "start-options.ts"],
+  ["ensemble/", "start-options.ts", "settings.ts"],
   ["identity/"],
   ["member/context.ts", "member/metrics/", "member/scheduling/"],
   ["member/startup/", "memory-budget.ts", "time-slice.ts"],

@@ -6,18 +6,14 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
-import { request as httpsRequest } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ConnectionOptions, rootCertificates } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
 import { decodeText } from "@rookery/config/internal/text";
 import { ask, whyNotServing } from "@rookery/protocol/internal";
 import { connectOptionsOf } from "@rookery/shell/internal";
 import { InvalidArgumentError, Option } from "commander";
 import { codeOf } from "../errors.ts";
 import type { AdminAddress } from "./admin-address.ts";
-
-// An import would read all exports of the module, and so load the WebSocket client at each start.
-const { request: httpRequest } = process.getBuiltinModule("node:http");
 
 /** How long a server may take to answer a probe, such as `ruok` or `srvr`. */
 const ANSWER_MS = 5000;
@@ -166,7 +162,9 @@ interface Response {
 
 async function exchange(base: URL, command: string, { tls, timeoutMs, body, ...rest }: Exchange): Promise<Response> {
   const url = `${tls === undefined ? "http" : "https"}${base.href.slice(base.protocol.length - 1)}/${command}`;
-  const request = (tls === undefined ? httpRequest : httpsRequest)(url, { ...tls, ...rest, agent: false });
+  // An import would read all exports of these modules, and so load the WebSocket client at each start.
+  const http = tls === undefined ? process.getBuiltinModule("node:http") : process.getBuiltinModule("node:https");
+  const request = http.request(url, { ...tls, ...rest, agent: false });
   const timer = timeoutMs === undefined ? undefined : setTimeout(() => request.destroy(new Error(SILENT)), timeoutMs);
   try {
     request.on("error", () => {}).end(body && JSON.stringify(body));
@@ -266,6 +264,7 @@ async function tlsOf({ clientConfiguration }: ClientFlags, more = ""): Promise<C
 function withDefaultTrust(tls: ConnectionOptions): ConnectionOptions {
   if (tls.ca === undefined) return tls;
   const extra = process.env.NODE_EXTRA_CA_CERTS;
+  const { rootCertificates } = process.getBuiltinModule("node:tls");
   return { ...tls, ca: [tls.ca, rootCertificates, extra ? readFileSync(extra) : []].flat() };
 }
 

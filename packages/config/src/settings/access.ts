@@ -1,5 +1,5 @@
 /** Settings for access control. */
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import {
   digestAlgorithm,

@@ -1,5 +1,5 @@
 /** Settings for sessions, connections and their limits. */
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import { byteCount, fromMinusOne, fromNoLimit, inBytes, javaInteger, orMinusOne, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";
 

@@ -1,5 +1,5 @@
 /** Settings for this server's role in an ensemble. */
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { anyCase, hostName, isYes, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { type EnsembleDefaults, setting } from "./setting.ts";

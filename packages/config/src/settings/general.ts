@@ -1,6 +1,6 @@
 /** Where the server listens and keeps its data. */
 import { resolve } from "node:path";
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { fromMinusOne, hostName, kind, orMinusOne, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";

@@ -2,7 +2,7 @@
 
 import { getHashes } from "node:crypto";
 import { isIPv6 } from "node:net";
-import { FOUR_LETTER_WORDS, LOG_LEVELS, logLevelOf } from "@rookery/server/internal";
+import { FOUR_LETTER_WORDS, LOG_LEVELS, logLevelOf } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import type { Kind, Schema } from "./setting.ts";
 

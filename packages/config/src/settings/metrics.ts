@@ -1,5 +1,5 @@
 /** Settings for the Prometheus port, and for warnings of pauses and slow disks. */
-import { DEFAULT_OPTIONS, TLS_DEFAULTS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS, TLS_DEFAULTS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { anyCase, hostName, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";

@@ -1,5 +1,5 @@
 /** Memory, disk and logs. */
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { byteCount, inBytes, isYes, kind, logLevel, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";

@@ -1,5 +1,5 @@
 /** Settings for request throttling. As in ZooKeeper, all are off by default. */
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { kind, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";

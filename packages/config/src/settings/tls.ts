@@ -1,7 +1,7 @@
 /** TLS: with clients (`ssl.*`), and between the servers (`ssl.quorum.*`), which have the same settings. */
 
 import type { TlsVersion } from "@rookery/server";
-import { TLS_DEFAULTS } from "@rookery/server/internal";
+import { TLS_DEFAULTS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { anyCase, fromNoLimit, hostName, kind, oneOf, orMinusOne, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { type Destination, type Group, type Setting, setting } from "./setting.ts";

@@ -1,5 +1,5 @@
 /** Kinds of znodes, quotas, and the limits of a multiRead. */
-import { DEFAULT_OPTIONS } from "@rookery/server/internal";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal/settings";
 import * as z from "zod";
 import { kind, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";

@@ -1,9 +1,8 @@
 /** Translates the names of cipher suites for OpenSSL. ZooKeeper's files use the names of Java and the IANA. */
-import { createSecureContext, getCiphers } from "node:tls";
 
 /** The value of `ciphers` for Node's tls, or the first name that Node would drop silently. */
 export function opensslCiphers(names: readonly string[]): { readonly ciphers: string } | { readonly unknown: string } {
-  const known = new Set(getCiphers());
+  const known = new Set(process.getBuiltinModule("node:tls").getCiphers());
   const ciphers: string[] = [];
   for (const name of names) {
     const translated = opensslName(name);
@@ -31,7 +30,7 @@ export function usableSuites(names: readonly string[]): { usable: readonly strin
 function isDhe(ciphers: string): boolean {
   if (!/^DHE-RSA-(AES|CHACHA)[\w-]+$/.test(ciphers)) return false;
   try {
-    createSecureContext({ ciphers, ca: [] });
+    process.getBuiltinModule("node:tls").createSecureContext({ ciphers, ca: [] });
     return true;
   } catch {
     return false;

@@ -10,7 +10,7 @@
  */
 import { generateKeyPairSync } from "node:crypto";
 import { duplexPair } from "node:stream";
-import { connect, createServer, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { copyOfPath, shapeOfPath } from "./path-copy.ts";
 import type { Path, Side } from "./x509.ts";
 
@@ -56,6 +56,7 @@ export class OpensslValidator {
     const [near, far] = duplexPair();
     try {
       const verifier = await new Promise<TLSSocket>((resolve, reject) => {
+        const { connect, createServer } = process.getBuiltinModule("node:tls");
         const server = createServer({ ...options, requestCert: side === "client" });
         server.on("tlsClientError", reject).emit("connection", far);
         const client = connect({ ...options, socket: near, checkServerIdentity: () => undefined });

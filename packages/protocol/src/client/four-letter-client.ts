@@ -1,6 +1,6 @@
 /** Sends one of ZooKeeper's four-letter words to a client port, and reads the answer. */
 import { connect as connectPlain, isIP, type Socket } from "node:net";
-import { type ConnectionOptions, connect as connectTls } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
 
 export interface Address {
   readonly host: string;
@@ -26,7 +26,9 @@ export function ask({ host, port }: Address, word: string, { timeoutMs, tls, sig
     // SNI takes a host name, never an IP address.
     const servername = isIP(host) === 0 ? host : "";
     const socket: Socket =
-      tls === undefined ? connectPlain({ host, port }) : connectTls({ servername, ...tls, host, port });
+      tls === undefined
+        ? connectPlain({ host, port })
+        : process.getBuiltinModule("node:tls").connect({ servername, ...tls, host, port });
     const fail = (code: string, message: string) => {
       socket.destroy();
       reject(Object.assign(new Error(message), { code }));
