@@ -44,9 +44,14 @@ function javaDate(ms: number): string {
   const date = new Date(ms);
   if (Number.isNaN(date.getTime())) return String(ms);
   // The text is, for example, "Fri Dec 18 2026 16:46:45 GMT+0100 (…)".
-  const [day, month, dayOfMonth, year, time] = date.toString().split(" ");
-  return `${day} ${month} ${dayOfMonth} ${time} ${zoneOf(date)} ${year}`;
+  const [day, month, dayOfMonth, year, time, ...rest] = date.toString().split(" ");
+  const zone = rest.join(" ");
+  if (!shortZones.has(zone)) shortZones.set(zone, zoneOf(date));
+  return `${day} ${month} ${dayOfMonth} ${time} ${shortZones.get(zone)} ${year}`;
 }
+
+/** By a zone's offset and long name. Finding a short name takes a millisecond. */
+const shortZones = new Map<string, string>();
 
 /**
  * The locales that are asked for a zone's short name. English names differ by country, and each country only knows its

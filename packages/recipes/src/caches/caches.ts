@@ -68,8 +68,12 @@ export class ChildrenCache extends Cache {
 
   /** All children at this moment, by name and sorted. Later changes do not show in it. */
   snapshot(): ReadonlyMap<string, CachedNode> {
+    const copy = this.copyNow();
     const from = this.path === "/" ? 1 : this.path.length + 1;
-    return new Map([...this.copyNow().values()].map((node) => [node.path.slice(from), node] as const).sort(byKey));
+    const sorted =
+      SORTED.get(copy) ?? [...copy.values()].map((node) => [node.path.slice(from), node] as const).sort(byKey);
+    SORTED.set(copy, sorted);
+    return new Map(sorted);
   }
 }
 
@@ -110,6 +114,9 @@ export class TreeCache extends Cache {
     return this.copyNow();
   }
 }
+
+/** The sorted children, by the copy from which they were taken. A copy lasts until the next change. */
+const SORTED = new WeakMap<object, readonly (readonly [string, CachedNode])[]>();
 
 function byKey([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number {
   return one < other ? -1 : 1;

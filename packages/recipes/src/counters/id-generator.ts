@@ -43,6 +43,8 @@ export class IdGenerator {
   }
 
   next(options?: WaitOptions): Promise<bigint> {
+    // Setting up a wait costs several times as much as giving out an id.
+    if (options === undefined && this.given < this.reserved) return Promise.resolve(++this.given);
     return limit(about(this.client, "taking an id of", this.path), options, async (signal) => {
       while (this.given === this.reserved) await abortable(this.reserve(), signal);
       this.given++;

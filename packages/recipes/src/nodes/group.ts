@@ -73,7 +73,9 @@ export class Group implements AsyncDisposable {
 
   /** The members at this moment, by id and sorted. */
   members(): ReadonlyMap<string, Member> {
-    return new Map([...this.cache.snapshot()].map(([id, node]) => [id, memberOf(node)]));
+    const members = new Map<string, Member>();
+    for (const [id, node] of this.cache.snapshot()) members.set(id, memberOf(node, id));
+    return members;
   }
 
   /**
@@ -93,8 +95,11 @@ export class Group implements AsyncDisposable {
   }
 }
 
-function memberOf({ path, data }: { readonly path: string; readonly data: Buffer | undefined }): Member {
-  return { id: path.slice(path.lastIndexOf("/") + 1), data: data ?? Buffer.alloc(0) };
+function memberOf(
+  { path, data }: { readonly path: string; readonly data: Buffer | undefined },
+  id = path.slice(path.lastIndexOf("/") + 1),
+): Member {
+  return { id, data: data ?? Buffer.alloc(0) };
 }
 
 export interface GroupMemberOptions {

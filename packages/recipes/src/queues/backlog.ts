@@ -54,7 +54,9 @@ export class Backlog {
     const added: Entry[] = [];
     let kept = 0;
     for (const name of children) {
-      const entry = this.byName.get(name);
+      // Rookery lists in order, and comparing a name is cheaper than hashing it.
+      const expected = this.entries.at(-1 - kept);
+      const entry = expected?.name === name ? expected : this.byName.get(name);
       if (entry === undefined) {
         if (isItem(this.layout, name)) added.push(this.entryOf(name));
       } else {

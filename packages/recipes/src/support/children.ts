@@ -45,8 +45,9 @@ export async function pagedListing(
   const pages: ChildrenResult[] = [];
   for await (const page of client.childPages(path, { watch, pageSize: PAGE_SIZE, signal, expectedCodes }))
     pages.push(page);
-  const [first] = pages as [ChildrenResult];
-  return pages.length === 1 ? first : { stat: first.stat, children: pages.flatMap(({ children }) => children) };
+  const [first, ...rest] = pages as [ChildrenResult, ...ChildrenResult[]];
+  // `flatMap` takes as long for a name as decoding it does.
+  return { stat: first.stat, children: first.children.concat(...rest.map(({ children }) => children)) };
 }
 
 /**
