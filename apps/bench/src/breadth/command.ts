@@ -49,7 +49,7 @@ export const BREADTH_FLAGS = {
 type Options = ReturnType<typeof readFlags<typeof BREADTH_FLAGS>>;
 
 /** Short rounds are cheap and rough. A row that seems to be behind or to grow is measured again, in longer rounds. */
-const SECOND_LOOK = { ratio: 1.2, length: 5 };
+const SECOND_LOOK = { ratio: 1.2, length: 5, rounds: 7 };
 const WARM_UP: Effort = { roundMs: 400, rounds: 3 };
 
 export async function breadth(words: readonly string[]): Promise<number> {
@@ -135,7 +135,10 @@ async function measureCase({ name, row, size }: Case, sides: readonly Side[], ef
   return withGiven(row, size, sides, async (paths) => {
     const first = outcomeOf(await time(size, paths, sides, effort));
     const isDoubtful = (ratioOf(first.cpu) ?? 0) > SECOND_LOOK.ratio || (first.growth ?? 0) > GROWTH_MAX;
-    const longer = { roundMs: SECOND_LOOK.length * effort.roundMs, rounds: Math.max(3, effort.rounds) };
+    const longer = {
+      roundMs: SECOND_LOOK.length * effort.roundMs,
+      rounds: Math.max(SECOND_LOOK.rounds, effort.rounds),
+    };
     const outcome = isDoubtful ? outcomeOf(await time(size, paths, sides, longer)) : first;
     if (row.isUncounted) return outcome;
     const counts: Counts[] = [];

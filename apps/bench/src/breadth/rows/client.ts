@@ -38,6 +38,8 @@ export function deleting({ setup, size, fresh }: Stage, remove: (path: string) =
 
 function ignore(): void {}
 
+const PAGES = "a list of any length in the memory of one page";
+
 export const CLIENT_ROWS: readonly Row[] = [
   withClient("get of # B", VALUE, (zk, { path }) => inTurn(() => zk.get(path))),
   withClient("set of # B", VALUE, (zk, { path, size }) => {
@@ -86,6 +88,7 @@ export const CLIENT_ROWS: readonly Row[] = [
     {
       sizes: [10, 10_000],
       isLinear: true,
+      buys: "a string for each name, so that a name which is kept does not keep the whole list alive",
       async given({ setup, path, size }) {
         await setup.create(path);
         await createAll(setup, size, (at) => `${path}/服务注册-${at}`);
@@ -93,7 +96,7 @@ export const CLIENT_ROWS: readonly Row[] = [
     },
     (zk, { path }) => inTurn(() => zk.getChildren(path)),
   ),
-  withClient("listChildren of #, which are childPages, sorted", CHILDREN, (zk, { path }) =>
+  withClient("listChildren of #, which are childPages, sorted", { ...CHILDREN, buys: PAGES }, (zk, { path }) =>
     inTurn(async () => {
       for await (const _name of zk.listChildren(path));
     }),

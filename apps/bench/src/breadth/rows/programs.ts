@@ -96,7 +96,7 @@ export function programRows({ server, java }: Toolbox): readonly Row[] {
     ),
     command(
       "state of # znodes",
-      STORED,
+      { ...STORED, buys: "the state after the log, for which it loads the server's code" },
       async (stage) => ["state", await dataDirOf(stage)],
       async (stage) => ["server.SnapshotFormatter", newest(await dataDirOf(stage), "snapshot")],
     ),

@@ -116,7 +116,7 @@ export const QUEUE_ROWS: readonly Row[] = [
   },
   withClient(
     "Queue.take after others took #",
-    { sizes: [10, 2000], buys: "other takes need no listing" },
+    { sizes: [10, 2000], buys: "names that are kept, so that most takes list nothing" },
     afterOthers((zk, path) => new Queue(zk, path)),
   ),
   withClient(
@@ -144,8 +144,10 @@ export const QUEUE_ROWS: readonly Row[] = [
     },
   ),
   withClient("Queue.consume, for each of # items", { sizes: [10, 200] }, (zk, stage) => draining(stage, [zk])),
-  withClient("Queue.consume with concurrency 32, for each of # items", { sizes: [10, 200] }, (zk, stage) =>
-    draining(stage, [zk], 32),
+  withClient(
+    "Queue.consume with concurrency 32, for each of # items",
+    { sizes: [10, 200], buys: "items that begin in their order, and a stored count of their crashes" },
+    (zk, stage) => draining(stage, [zk], 32),
   ),
   {
     name: `Queue.consume by ${CLIENTS} clients, for each of # items`,

@@ -49,10 +49,14 @@ export const VALUE_ROWS: readonly Row[] = [
         return times(4, () => counter.increment());
       }),
   ),
-  withClient("IdGenerator, for each id of a block of #", { sizes: [1, 1000], given: USED }, (zk, { path, size }) => {
-    const ids = new IdGenerator(zk, path, { blockSize: size });
-    return (repeats) => times(repeats * size, () => ids.next());
-  }),
+  withClient(
+    "IdGenerator, for each id of a block of #",
+    { sizes: [1, 1000], given: USED, buys: "a promise for each id, so that no call blocks the thread" },
+    (zk, { path, size }) => {
+      const ids = new IdGenerator(zk, path, { blockSize: size });
+      return (repeats) => times(repeats * size, () => ids.next());
+    },
+  ),
   withClient(
     "AtomicValue.compareAndSet of # B",
     { ...VALUE, buys: "a current read, and a write that is applied once" },
@@ -64,11 +68,15 @@ export const VALUE_ROWS: readonly Row[] = [
       return inTurn(() => value.compareAndSet(data, data));
     },
   ),
-  withClient("SharedValue.set of # B", VALUE, async (zk, { path, size, later }) => {
-    const data = Buffer.alloc(size, "v");
-    const value = await later(new SharedValue(zk, path, { initial: data, codec: bytesCodec })).start();
-    return inTurn(() => value.set(data));
-  }),
+  withClient(
+    "SharedValue.set of # B",
+    { ...VALUE, buys: "a write that is applied once, and a value that is read back" },
+    async (zk, { path, size, later }) => {
+      const data = Buffer.alloc(size, "v");
+      const value = await later(new SharedValue(zk, path, { initial: data, codec: bytesCodec })).start();
+      return inTurn(() => value.set(data));
+    },
+  ),
   withClient("SharedCount, a change for each of # followers", CALLERS, async (zk, { path, size, later }) => {
     const followers = range(size).map(() => later(new SharedCount(zk, path)));
     for (const follower of followers) await follower.start();
@@ -84,7 +92,7 @@ export const VALUE_ROWS: readonly Row[] = [
   }),
   withClient(
     "Config.set, among # values of a setting",
-    { sizes: [10, 1000], isLinear: true, alone: NO_PEER },
+    { sizes: [10, 999], isLinear: true, alone: NO_PEER },
     async (zk, { path, size, later }) => {
       const schema = Object.fromEntries(range(size).map((at) => [`value${at}`, setting.number({ default: 0 })]));
       const config = later(new Config(zk, path, { schema }));

@@ -26,6 +26,8 @@ import {
 const OWNED = [10, 20_000] as const;
 const SESSIONS = [10, 1000] as const;
 const STEPS = 200;
+const SHUTDOWN = "a shutdown of the socket, so that no reset discards the last reply";
+const BOUNDED = "a bound on the memory of watches that charges each client its share, and time slices";
 
 function createEphemerals(session: Connection, prefix: string, count: number): Promise<number> {
   const batch = (first: number) =>
@@ -137,6 +139,7 @@ export const SESSION_ROWS: readonly Row[] = [
   },
   {
     name: "closeSession with # ephemerals",
+    buys: `removal from the state on disk, and ${SHUTDOWN}`,
     sizes: OWNED,
     isLinear: true,
     given: znode,
@@ -144,12 +147,14 @@ export const SESSION_ROWS: readonly Row[] = [
   },
   {
     name: "closeSession with # watches",
+    buys: SHUTDOWN,
     sizes: OWNED,
     isLinear: true,
     prepare: (stage) => closing(stage, (session) => watchMissing(session, stage.path, stage.size)),
   },
   {
     name: "setWatches of #",
+    buys: BOUNDED,
     sizes: OWNED,
     isLinear: true,
     given: children,
@@ -160,6 +165,7 @@ export const SESSION_ROWS: readonly Row[] = [
   },
   {
     name: "setWatches2 of # persistent watches",
+    buys: BOUNDED,
     sizes: [10, 5000],
     isLinear: true,
     given: children,

@@ -6,7 +6,7 @@ import { create, FLAGS, get, type Request, send, sessionsOf } from "./requests.t
 
 /** Words that have little to say share a row. `stmk` takes a mask of eight bytes, here ZooKeeper's default. */
 const GROUPS = [
-  ...["srvr", "stat", "mntr", "cons", "dump", "wchs", "wchc", "wchp"].map((word) => [word]),
+  ...["srvr", "stat", "mntr", "cons", "dump", "wchs"].map((word) => [word]),
   ["ruok", "isro"],
   ["conf", "envi", "dirs", "hash"],
   ["crst", "srst", "gtmk", "stmk\0\0\0\0\0\0\x01\x32"],
@@ -35,5 +35,9 @@ function wordRow(words: readonly string[]): Row {
 
 export const WORD_ROWS: readonly Row[] = [
   ...GROUPS.map(wordRow),
+  ...["wchc", "wchp"].map((word) => ({
+    ...wordRow([word]),
+    buys: "a report in chunks, which holds up no write and waits for its reader",
+  })),
   { ...wordRow(["well"]), alone: "ZooKeeper lacks this word" },
 ];

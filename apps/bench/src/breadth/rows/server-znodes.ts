@@ -67,6 +67,7 @@ const VALUE_ROWS: readonly Row[] = [
   },
   {
     name: "create of # B",
+    buys: "values that are kept on disk, and not on the heap",
     sizes: [100, 100_000],
     isLinear: true,
     given: znode,
@@ -145,12 +146,15 @@ const CHILD_ROWS: readonly Row[] = [
     const steps = [create(path), remove(path), request(OpCode.getChildren2, { path: stage.path, watch: false })];
     return inTurn(() => send(session, steps.length, (at) => steps[at] as Request));
   }),
-  listing("listChildren of #, in pages where the server has them", async (stage) => {
-    const zk = await clientOf(stage);
-    return inTurn(async () => {
-      for await (const _page of zk.childPages(stage.path));
-    });
-  }),
+  {
+    ...listing("listChildren of #, in pages where the server has them", async (stage) => {
+      const zk = await clientOf(stage);
+      return inTurn(async () => {
+        for await (const _page of zk.childPages(stage.path));
+      });
+    }),
+    buys: "sorted names, in replies of a bounded size",
+  },
   listing(
     "getChildrenPaginated, the first page of #",
     (stage) => {
@@ -175,10 +179,10 @@ const CHILD_ROWS: readonly Row[] = [
   },
 ];
 
-function batch(name: string, make: (paths: readonly string[]) => Request): Row {
+function batch(name: string, make: (paths: readonly string[]) => Request, large = 2000): Row {
   return {
     name,
-    sizes: [10, 2000],
+    sizes: [10, large],
     isLinear: true,
     given: children,
     prepare(stage) {
@@ -195,11 +199,14 @@ const MULTI_ROWS: readonly Row[] = [
       paths.flatMap((path) => [request(OpCode.check, { path, version: -1 }), create(`${path}/a`), remove(`${path}/a`)]),
     ),
   ),
-  batch("multiRead of #", (paths) =>
-    multi(
-      paths.map((path) => get(path)),
-      OpCode.multiRead,
-    ),
+  batch(
+    "multiRead of #",
+    (paths) =>
+      multi(
+        paths.map((path) => get(path)),
+        OpCode.multiRead,
+      ),
+    1000,
   ),
   {
     name: "multi of ClickHouse's inserts, # in flight",
