@@ -263,6 +263,23 @@ build_image() {
   export IMAGE
 }
 
+previous_release() { node "$repo/tools/release/src/previous-release.mjs"; }
+
+# Builds the image of the previous release once, for $PREVIOUS_IMAGE. Call it before build_image, whose tag it may take.
+build_previous_image() {
+  local commit clone=$cache/previous-clone
+  commit=$(previous_release)
+  export PREVIOUS_IMAGE=localhost/rookery:$commit
+  podman image exists "$PREVIOUS_IMAGE" && return
+  rm -rf "$clone"
+  git clone --quiet --no-checkout "$repo" "$clone"
+  git -C "$clone" checkout --quiet "$commit"
+  download pnpm --dir "$clone" install --frozen-lockfile --silent
+  repo=$clone build_image
+  podman tag "$IMAGE" "$PREVIOUS_IMAGE"
+  rm -rf "$clone"
+}
+
 # What bin/serve needs for this TARGET.
 need_target() {
   if [ "$TARGET" = zookeeper ]; then

@@ -21,13 +21,14 @@ if [ $$ != 1 ]; then
   fetch_seaweedfs
   need_java
   fetch_jars
+  [ -z "${WITH_PREVIOUS:-}" ] || build_previous_image
   build_image
   podman tag "$IMAGE" $NEW_IMAGE
   podman build --quiet --tag $ZOOKEEPER_IMAGE --build-context "jars=$INTEROP_JARS" "$interop/kubernetes/zookeeper" >/dev/null
   printf 'FROM %s\nCMD ["sleep", "infinity"]\n' $base_image | podman build --quiet --tag $pause - >/dev/null
   state=$(mktemp -d)
   trap 'rm -rf "$state"' EXIT
-  podman save --quiet --multi-image-archive --output "$state/images.tar" "$IMAGE" $NEW_IMAGE $ZOOKEEPER_IMAGE $pause
+  podman save --quiet --multi-image-archive --output "$state/images.tar" "$IMAGE" $NEW_IMAGE $ZOOKEEPER_IMAGE $pause ${PREVIOUS_IMAGE:+"$PREVIOUS_IMAGE"}
   state=$state unshare --net --mount --pid --mount-proc --kill-child "$0" "$@" &
   trap 'kill -KILL $!; wait; exit 130' INT TERM
   wait $!
@@ -56,7 +57,7 @@ sysctl -qw net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1
 
 cd "$state"
 export KUBECONFIG=$state/super-admin.conf
-export KUBECTL="kubectl --kubeconfig $KUBECONFIG --cache-dir $state/kubectl"
+export KUBECTL="kubectl --kubeconfig $KUBECONFIG --cache-dir $state/kubectl" HELM="helm --kubeconfig $KUBECONFIG"
 kubeadm=(--kubernetes-version "$version" --cert-dir "$state/pki" --apiserver-advertise-address "$address")
 kubeadm init phase certs all "${kubeadm[@]}" >"$logs/kubeadm.log"
 kubeadm init phase kubeconfig super-admin "${kubeadm[@]}" --kubeconfig-dir . >>"$logs/kubeadm.log"

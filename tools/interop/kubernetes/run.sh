@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # The life of an ensemble in a real Kubernetes, while a client writes: run.sh page|chart [flag of helm]...
-# Without arguments it runs both, then cases.sh, backup.sh and takeover.sh.
+# Without arguments it runs both, then upgrade.sh, cases.sh, backup.sh and takeover.sh.
 case ${1:-} in
   "")
-    [ -n "${KUBECTL:-}" ] || exec "$(dirname "$0")/cluster.sh" "$0"
+    [ -n "${KUBECTL:-}" ] || WITH_PREVIOUS=1 exec "$(dirname "$0")/cluster.sh" "$0"
     status=0
-    for part in "run.sh page" "run.sh chart" cases.sh backup.sh takeover.sh; do
+    for part in "run.sh page" "run.sh chart" upgrade.sh cases.sh backup.sh takeover.sh; do
       printf '\n== kubernetes/%s\n' "$part"
       # shellcheck disable=SC2086 # a script and its argument
       "$(dirname "$0")"/$part || status=$(($? == 77 && status != 1 ? 77 : 1))

@@ -198,6 +198,7 @@ const busy = [
   takeover("kinds"),
   kubernetes("chart", "run.sh chart", [IMAGE]),
   takeover("ways"),
+  kubernetes("upgrade", "upgrade.sh", [IMAGE, code("protocol", "peer/")]),
   kubernetes("backup", "backup.sh", [...BACKUP, pages("backup")]),
   takeover("observer"),
   kubernetes("takeover", "takeover.sh", [...TAKEOVER, pages("takeover")]),
