@@ -4,20 +4,18 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 [ "$TARGET" = rookery ] || not_run "TARGET=rookery: ZooKeeper has none of Keeper's operations"
 need_target
 need python3 python3
+# chdb has no build for Python 3.15. Only its engines run on the earlier one.
+python=$(cat "$interop/clickhouse/.python-version")
 
 # fetch_engine <release of ClickHouse> <package>: without its dependencies, which are for data frames.
 export ENGINES=$cache/chdb
 fetch_engine() {
   local venv=$ENGINES/$1
-  [ ! -e "$venv/.whole" ] || return 0
-  if ! python3 -c 'import ensurepip' 2>/dev/null; then
-    [ "${CI:-}" = true ] || not_run "python3's venv module (Debian: python3-venv)"
-    install_package python3-venv
-  fi
+  [ ! -e "$venv/.whole-$python" ] || return 0
   echo "fetching $2 from PyPI"
-  python3 -m venv --clear "$venv"
+  (fetch_by_conda "python-$python" "python=$python" && python3 -m venv --clear "$venv")
   download "$venv/bin/pip" -q --disable-pip-version-check install --no-deps "$2"
-  : >"$venv/.whole"
+  : >"$venv/.whole-$python"
 }
 fetch_engine 26.9 chdb-core==26.9.0
 fetch_engine 25.8 chdb==3.7.2

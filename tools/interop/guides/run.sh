@@ -51,9 +51,10 @@ need_postgresql() {
 case $system in
   kafka | solr) need_jars "$interop/takeover/$system" 25 ;;
   hadoop | hbase)
+    # Maven needs the system's Java, since conda-forge's does not trust the system's certificates.
+    need_jars "$interop/guides/hbase" 17
     # Hadoop 3.4.2, which HBase uses too, calls Subject.getSubject. That throws on Java 25.
     fetch_by_conda java-17 openjdk=17
-    need_jars "$interop/guides/hbase" 17
     ;;
   patroni) need_postgresql ;;
 esac
