@@ -28,6 +28,7 @@ type Sections = ReadonlyMap<string, readonly JaasModule[]>;
 type ReportProblem = (key: SettingKey, message: string) => undefined;
 
 const JAAS_FILE = "java.security.auth.login.config";
+const CLIENT_SECTION = "sasl.serverconfig";
 const KRB5_CONF = "java.security.krb5.conf";
 /** The prefix of a user's second password. ZooKeeper ignores such an option. */
 const OLD_PASSWORD = "old_password_";
@@ -81,11 +82,18 @@ function reloadableSaslOf(
   if (given === undefined) return saslOf(input, values, java, isEnsemble, blame);
   const path = resolve(jaasFilePath(given));
   const first = input.read(path);
-  const logins = saslOf({ read: () => first }, values, java, isEnsemble, blame);
+  // A file may do without a section for clients, unless a setting names it. A later version must not lose that section.
+  let hasClientSection = true;
+  const logins = saslOf({ read: () => first }, values, java, isEnsemble, (key, message) => {
+    if (key === CLIENT_SECTION) hasClientSection = false;
+    return blame(key, message);
+  });
   const resolveText = (text: string) => {
     const problems: string[] = [];
     try {
-      const note: ReportProblem = (key, message) => void problems.push(`${key} ${message}`);
+      const note: ReportProblem = (key, message) => {
+        if (key !== CLIENT_SECTION || hasClientSection) problems.push(`${key} ${message}`);
+      };
       const next = saslOf({ read: () => ({ text }) }, values, java, isEnsemble, note);
       return problems[0] ?? next;
     } catch (error) {
@@ -105,7 +113,7 @@ function saslOf(
 ) {
   const { authProvider = [] } = values;
   const providers = authProvider.filter(isExternalProvider);
-  const name = values["sasl.serverconfig"] ?? "Server";
+  const name = values[CLIENT_SECTION] ?? "Server";
   const hasPeers = isEnsemble && values["quorum.auth.enableSasl"] === true;
   const used = [name, ...(hasPeers ? [peerSection(values, "server"), peerSection(values, "learner")] : [])];
   const sections = sectionsOf(values, read, (text) => java.sectionsOf(text, used), blame);
@@ -113,7 +121,7 @@ function saslOf(
   const peers = settlePeers(values, sections, java, isEnsemble ? blame : () => undefined);
   const modules = sections?.get(name);
   if (sections !== undefined && modules === undefined)
-    blame("sasl.serverconfig", `is not in the JAAS file ${values[JAAS_FILE]}, which has ${[...sections.keys()]}`);
+    blame(CLIENT_SECTION, `is not in the JAAS file ${values[JAAS_FILE]}, which has ${[...sections.keys()]}`);
   const secrets =
     modules === undefined ? {} : secretsOf(modules, java, (message) => blame(JAAS_FILE, `${name}: ${message}`));
   const { users } = secrets;

@@ -96,3 +96,21 @@ it("the passwords between servers are reloaded too, and a first password for cli
   ]);
   expect(await reload(file("secret2", 'user_app="secret"'))).toEqual(["JAAS_RELOADED", "JAAS_NEEDS_RESTART"]);
 });
+
+it("a JAAS file that never had a section for clients is reloaded, and no beginning of it is", async () => {
+  const file = (password: string) =>
+    section("QuorumServer", `user_peer="${password}"`) +
+    section("QuorumLearner", `username="peer" password="${password}"`);
+  const members = [1, 2, 3].map((id) => `server.${id}=10.0.0.${id}:2888:3888;2181`);
+  const lines = ["myid=1", "quorum.auth.enableSasl=true", "quorum.auth.learnerRequireSasl=true", ...members];
+  const { peers, reload } = reloading(file("secret1"), ...lines);
+  const passwords = () => [entries(peers?.server.users), peers?.learner];
+  const next = file("secret2").trimEnd();
+  for (let length = 0; length < next.length; length++) {
+    await reload(next.slice(0, length));
+    expect(passwords()).toEqual([{ peer: "secret1" }, { user: "peer", password: "secret1" }]);
+  }
+  expect(await reload(next)).toEqual(["JAAS_RELOADED"]);
+  expect(passwords()).toEqual([{ peer: "secret2" }, { user: "peer", password: "secret2" }]);
+  expect(await reload(next + section("Server", 'user_app="secret"'))).toEqual(["JAAS_RELOADED", "JAAS_NEEDS_RESTART"]);
+});
