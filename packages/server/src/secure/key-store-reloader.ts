@@ -1,7 +1,8 @@
 /**
  * This server's current key store, trust store and CRLs. The files are not watched. Unless `reload` is off, the server
  * compares their times, sizes and inode numbers once per second. So it also notices a secret that changes by a symbolic
- * link or on a network disk. A file that cannot be used keeps its previous content, and causes a warning.
+ * link or on a network disk. A file that cannot be used keeps its previous content, and causes a warning. A pipe is read
+ * only at the start: a second read would wait for a writer without end, and block all reloads and the process's exit.
  */
 import { stat } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -31,6 +32,7 @@ export class TlsIdentity {
   private readonly logger: Logger;
   private readonly runtime: Runtime;
   private readonly timers: Timer[] = [];
+  private readonly pipes: ReadonlySet<string>;
   private version: string;
   private retryAtMs = Number.POSITIVE_INFINITY;
   private isPolling = false;
@@ -40,6 +42,7 @@ export class TlsIdentity {
     name: string,
     options: SettledTlsOptions,
     material: Material,
+    pipes: ReadonlySet<string>,
     version: string,
     runtime: Runtime,
     logger: Logger,
@@ -47,6 +50,7 @@ export class TlsIdentity {
     this.name = name;
     this.options = options;
     this.material = material;
+    this.pipes = pipes;
     this.version = version;
     this.runtime = runtime;
     this.logger = logger;
@@ -69,11 +73,13 @@ export class TlsIdentity {
    */
   static async open(name: string, options: TlsOptions, runtime: Runtime, logger: Logger): Promise<TlsIdentity> {
     const settled = { ...TLS_DEFAULTS, ...options };
-    const version = await versionOf(settled);
+    const pipes = await pipesOf(settled);
+    const version = await versionOf(settled, pipes);
     return new TlsIdentity(
       name,
       settled,
       await loadMaterial(settled, undefined, runtime.wallMs()),
+      pipes,
       version,
       runtime,
       logger,
@@ -104,7 +110,7 @@ export class TlsIdentity {
     if (this.isPolling || this.closed) return;
     this.isPolling = true;
     try {
-      const version = readsFiles ? await versionOf(this.options) : this.version;
+      const version = readsFiles ? await versionOf(this.options, this.pipes) : this.version;
       const hasChanged = version !== this.version;
       const nowMs = this.runtime.wallMs();
       this.version = version;
@@ -120,11 +126,12 @@ export class TlsIdentity {
   private async reload(hasChanged: boolean, nowMs: number): Promise<void> {
     this.retryAtMs = Number.POSITIVE_INFINITY;
     try {
-      this.use(await loadMaterial(this.options, new Map(), nowMs));
+      const piped = new Map([...this.material.files].filter(([file]) => this.pipes.has(file)));
+      this.use(await loadMaterial(this.options, piped, nowMs));
     } catch (error) {
       this.retryAtMs = nowMs + RETRY_MS;
       if (hasChanged) this.warnOfFailure(error);
-      const material = await withUsableFiles(this.options, this.material, nowMs);
+      const material = await withUsableFiles(this.options, this.pipes, this.material, nowMs);
       if (!isDeepStrictEqual(material.files, this.material.files)) this.use(material);
     }
   }
@@ -161,20 +168,34 @@ export class TlsIdentity {
 }
 
 /** Reads each store and CRL file by itself, so that a missing or corrupt one delays no revocation in another. */
-async function withUsableFiles(options: SettledTlsOptions, previous: Material, nowMs: number): Promise<Material> {
+async function withUsableFiles(
+  options: SettledTlsOptions,
+  pipes: ReadonlySet<string>,
+  previous: Material,
+  nowMs: number,
+): Promise<Material> {
   let material = previous;
   for (const source of sourcesOf(options)) {
-    const others = new Map([...material.files].filter(([file]) => !source.includes(file)));
+    const others = new Map([...material.files].filter(([file]) => pipes.has(file) || !source.includes(file)));
     material = await loadMaterial(options, others, nowMs).catch(() => material);
   }
   return material;
 }
 
+async function pipesOf(options: SettledTlsOptions): Promise<ReadonlySet<string>> {
+  const pipes = new Set<string>();
+  for (const file of sourcesOf(options).flat()) {
+    if ((await stat(file).catch(() => undefined))?.isFIFO() === true) pipes.add(file);
+  }
+  return pipes;
+}
+
 /** A text that differs from one version of the files to another. */
-async function versionOf(options: SettledTlsOptions): Promise<string> {
+async function versionOf(options: SettledTlsOptions, pipes: ReadonlySet<string>): Promise<string> {
   const versions: string[] = [];
   // One at a time, so that a hung network disk cannot take all the threads that flush the log.
   for (const file of sourcesOf(options).flat()) {
+    if (pipes.has(file)) continue;
     const version = await stat(file).then(
       ({ mtimeMs, ctimeMs, size, ino }) => `${mtimeMs} ${ctimeMs} ${size} ${ino}`,
       ({ code }: NodeJS.ErrnoException) => `${code}`,
