@@ -64,7 +64,9 @@ export class Authentication {
   /** Undefined if the caller may use a route with this access. */
   rejection(api: AdminApi | undefined, caller: Caller, { scope, usesTree }: Access): Rejection | undefined {
     if (api === undefined) return PERMIT_ERRORS.denied;
-    const verdict = scope === undefined ? "granted" : this.permit(api, caller, scope);
+    // Maintenance differs from control only in that a local caller needs no password, and a relayed one is not local.
+    const needed = scope === "maintenance" && caller.isRelayed ? "control" : scope;
+    const verdict = needed === undefined ? "granted" : this.permit(api, caller, needed);
     if (verdict !== "granted") return PERMIT_ERRORS[verdict];
     return usesTree ? this.admit(api, caller) : undefined;
   }

@@ -1,4 +1,5 @@
 /** The address from which a request comes, for the commands and the console alike. */
+import { isLocalCaller } from "@rookery/server/internal";
 import type { Context } from "hono";
 import type { AdminOptions } from "./options.ts";
 import type { AdminEnv } from "./route-context.ts";
@@ -12,7 +13,12 @@ export function callerAddress(
   return (forwarded ?? env.incoming.socket.remoteAddress ?? "").trim().replace(/^::ffff:/, "");
 }
 
-/** Whether a proxy has relayed the request, and {@link callerAddress} is that of the proxy. */
-export function isRelayed({ req }: Context<AdminEnv>, { behindProxy }: Pick<AdminOptions, "behindProxy">): boolean {
-  return req.header("x-forwarded-for") === undefined ? req.header("forwarded") !== undefined : behindProxy !== true;
+/**
+ * Whether a proxy has relayed the request, so that a loopback address in {@link callerAddress} does not prove a local
+ * caller. It is then the proxy's own, or one on the proxy's machine.
+ */
+export function isRelayed(context: Context<AdminEnv>, { behindProxy }: Pick<AdminOptions, "behindProxy">): boolean {
+  const { req } = context;
+  if (req.header("x-forwarded-for") === undefined) return req.header("forwarded") !== undefined;
+  return behindProxy !== true || !isLocalCaller(callerAddress(context, { behindProxy: false }));
 }

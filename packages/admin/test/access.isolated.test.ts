@@ -493,6 +493,19 @@ describe.each([
   });
 });
 
+it.each([
+  ["a local proxy that is not trusted", "127.0.0.1", REMOTE, false],
+  ["a local proxy that is not trusted, whatever it reports", "127.0.0.1", "127.0.0.1", false],
+  ["a trusted proxy on another machine, and from that machine", REMOTE, "127.0.0.1", true],
+])("a visitor is not local through %s", async (_, address, forwardedFor, behindProxy) => {
+  const { server } = await start({ server: { ...SUPER, clientPortAddress: "127.0.0.1" }, app: [world(31)] });
+  const command = await visit(server, { address, forwardedFor, authorization: "ip" }, { behindProxy });
+  const console = await visit(server, { ...CALLERS.invented, address, forwardedFor }, { behindProxy });
+  const compacted = await command.send("POST /commands/compact");
+  const changed = await console.send(`POST ${API}/set`, setOf(server));
+  expect([compacted.status, changed.status]).toEqual([403, 403]);
+});
+
 describe("the console", () => {
   const ONLY_LOCAL: Acl = { perms: 31, scheme: "ip", id: "127.0.0.1" };
 

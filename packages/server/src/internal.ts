@@ -8,7 +8,7 @@ export { askPeers } from "./ask-peers.ts";
 export { SERVER_USER } from "./audit/audit.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
 export { runProgram, startProgram } from "./child-processes.ts";
-export { addressesOf, isCallable } from "./ensemble/addresses.ts";
+export { addressesOf, isCallable, isLocalCaller } from "./ensemble/addresses.ts";
 export { membersOf } from "./ensemble/config-entry-payload.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { type MemberEntry, membership, sidOf } from "./ensemble/members.ts";

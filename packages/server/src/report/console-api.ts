@@ -68,7 +68,7 @@ export type Identities = readonly Identity[];
 /** What a visitor of the admin port has shown. */
 export interface Visitor {
   readonly address: string;
-  /** The address is that of a proxy, so the visitor is not local whatever it is. */
+  /** The address is that of a proxy, or comes from one on another machine, so the visitor is not local. */
   readonly isRelayed?: boolean | undefined;
   /** The name in a certificate that the clients' trust store accepts. */
   readonly subject?: string | undefined;
