@@ -29,6 +29,7 @@ describe("commands", () => {
   it("an unknown command and a wrong HTTP method get errors that name them", async () => {
     const { ask, command } = await run();
     expect(await command("nosuch")).toEqual({ command: "nosuch", error: "Unknown command: nosuch" });
+    expect(await command("finish_upgrade")).toMatchObject({ error: expect.stringContaining("was removed: stop") });
     expect((await ask("/commands/ruok", { method: "POST" })).status).toBe(405);
     expect((await ask("/nowhere")).text).toContain("/commands");
   });

@@ -7,6 +7,10 @@ import { type Json, type JsonObject, Pairs } from "../json.ts";
 import { type Asked, type Command, Refusal } from "./command.ts";
 
 const NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
+/** The errors for commands that scripts for an earlier release may still send. */
+const REMOVED: ReadonlyMap<string, string> = new Map([
+  ["finish_upgrade", "finish_upgrade was removed: stop sending it, since upgrades have no rollback window"],
+]);
 
 export interface Answered {
   readonly status: number;
@@ -39,7 +43,7 @@ export class Commands {
   async run(call: Call): Promise<Answered> {
     const { name, api } = call;
     const command = this.byName.get(name);
-    if (command === undefined) return refused(name, `Unknown command: ${name}`, 200);
+    if (command === undefined) return refused(name, REMOVED.get(name) ?? `Unknown command: ${name}`, 200);
     if (command.whileServing && !api.serving) return refused(name, NOT_SERVING, 200);
     const [primary] = command.names;
     const rejection = call.rejection(command);
