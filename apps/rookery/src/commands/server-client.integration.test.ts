@@ -60,7 +60,9 @@ it.each([
 ])("a unified port is not asked in plaintext if the shell's TLS settings %s", async (_, host, more, failure) => {
   const { address, jvmFlags } = await serve(host, true);
   vi.stubEnv("CLIENT_JVMFLAGS", `${jvmFlags} ${more}`);
-  await expect(openClientPort(address, false, {})).rejects.toThrow(failure);
+  const opening = openClientPort(address, false, {});
+  await expect(opening).rejects.toThrow(failure);
+  await expect(opening).rejects.toThrow("If CLIENT_JVMFLAGS is meant for another port, unset it");
 });
 
 it("a rejected certificate is final with --client-configuration", async () => {

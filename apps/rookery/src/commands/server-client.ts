@@ -203,6 +203,11 @@ const CLOSED = "the server closed the connection without an answer";
 const TLS_ADVICE =
   "Give the trust store, and a key store if the server demands client certificates, with --client-configuration or in CLIENT_JVMFLAGS";
 
+/** The variable is often set for a whole container or login, so the user may not know that it applies here. */
+function variableAdvice(): string {
+  return process.env.CLIENT_JVMFLAGS ? ". If CLIENT_JVMFLAGS is meant for another port, unset it for this command" : "";
+}
+
 /** Resolves to the options for TLS, or to undefined for plaintext. */
 type Transport = () => Promise<ConnectionOptions | undefined>;
 
@@ -222,7 +227,7 @@ async function negotiate<Port>(
       const failure = failureOf(error as Error, tls !== undefined);
       if (failure === "tls") {
         const { message, reason = message } = error as Error & { readonly reason?: string };
-        throw new Unreachable("tls", `TLS has failed: ${reason.trim()}. ${TLS_ADVICE}`);
+        throw new Unreachable("tls", `TLS has failed: ${reason.trim()}. ${TLS_ADVICE}${variableAdvice()}`);
       }
       // If the first transport has failed, silence means that the server reads these bytes as the start of a long
       // request.
@@ -258,7 +263,12 @@ async function requiredTls(flags: ClientFlags): Promise<ConnectionOptions> {
 /** Undefined unless the settings, with these JVM flags, switch TLS on. */
 async function tlsOf({ clientConfiguration }: ClientFlags, more = ""): Promise<ConnectionOptions | undefined> {
   const CLIENT_JVMFLAGS = `${process.env.CLIENT_JVMFLAGS ?? ""} -Dzookeeper.sasl.client=false ${more}`;
-  const { tls } = await connectOptionsOf(clientConfiguration, { ...process.env, CLIENT_JVMFLAGS });
+  const { tls } = await connectOptionsOf(clientConfiguration, { ...process.env, CLIENT_JVMFLAGS }).catch(
+    (error: Error) => {
+      error.message += variableAdvice();
+      throw error;
+    },
+  );
   return typeof tls === "object" ? tls : undefined;
 }
 
