@@ -1,6 +1,7 @@
 #!/bin/bash
 # The init container of a restore: restore.sh HOST-PATTERN FOUNDERS SOURCE [flag of rookery restore]...
-# Server 1 gets the backup. The other initial members start empty and copy its data. A volume with data is never touched.
+# Server 1 gets the backup. The others start empty and copy its data. A volume with data is never touched.
+# All others wait for server 1: with TLS, the restore cannot ask a running one whether it has newer writes, and would fail.
 set -eu
 pattern=$1 founders=$2
 shift 2
@@ -17,7 +18,6 @@ anybody() {
 }
 skip() { echo "nothing to restore: $1" && exit 0; }
 
-((MYID <= founders)) || skip "this server joins the running ensemble"
 if [[ ! -e /data/unfinished && (-e /data/meta || -e /data/engine) ]]; then skip "the volume has data"; fi
 if [ "$MYID" = 1 ]; then
   # The others wait for this server, so one that runs belongs to an ensemble that still exists.
@@ -29,5 +29,5 @@ until answers 1 /livez; do
   if anybody /readyz; then break; fi
   sleep 2
 done
-if anybody /readyz; then skip "this server joins the running ensemble"; fi
+if ((MYID > founders)) || anybody /readyz; then skip "this server joins the running ensemble"; fi
 touch /data/initialize

@@ -158,6 +158,21 @@ describe("the chart", { timeout: 700_000 }, () => {
     },
   );
 
+  // `rookery restore` has no certificate there, so it fails if a former member accepts connections.
+  it.skipIf(process.platform === "win32").each([
+    { id: 3, isRestored: false, said: /waits\n$/, permits: [] },
+    { id: 4, isRestored: false, said: /waits\n$/, permits: [] },
+    { id: 3, isRestored: true, said: /starts\n$/, permits: ["initialize"] },
+    { id: 4, isRestored: true, said: /starts\n$/, permits: [] },
+  ])("starts server $id only after server 1, which runs: $isRestored", async ({ id, isRestored, said, permits }) => {
+    const data = testDirectory();
+    const script = readFileSync(join(CHART, "files/restore.sh"), "utf8").replaceAll("/data", data);
+    const commands = `MYID=${id}; curl() { ${isRestored} && [[ $* == *zk-1:8080/livez ]]; }; sleep() { echo waits; exit 1; }`;
+    const { stdout } = await run(["bash", "-c", `${commands}\n(${script}\n) && echo starts`, "restore", "zk-%d", "3"]);
+    expect(stdout).toMatch(said);
+    expect(readdirSync(data)).toEqual(permits);
+  });
+
   it.each(["backup.sh", "restore.sh", "await-restore.sh"])(
     "asks the servers without the bucket's proxy in %s",
     (name) => {
