@@ -33,8 +33,9 @@ backup:
   intervalSeconds: 600
   # One of them takes a full backup when the newest is this old.
   fullEvery: 24h
-  # Retention: any point in time of this span can be restored. A plain number retains so many full backups.
-  keep: 14d
+  # Retention: the number of full backups to keep. Any point in time since the oldest can be restored.
+  # Or a span of time, such as 14d, which needs an image of 2.0 or later.
+  keep: 14
   # Public keys (age recipients) to encrypt the backups to.
   encryptTo: []
   # With monitoring.alerts: the age of the newest backup at which RookeryBackupOld becomes pending. It fires 15 minutes later.

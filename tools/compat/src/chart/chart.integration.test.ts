@@ -101,6 +101,11 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(await rendered(`backup: { bucket: s3://b/zk/, keep: ${keep} }`)).toContain(`- --keep=${keep}\n`);
   });
 
+  it("retains 14 full backups by default, also if they are weekly", async () => {
+    const text = await rendered("backup: { bucket: s3://b/zk/, fullEvery: 7d }");
+    expect(text).toMatch(/- --full-every=7d\s+- --keep=14\n/);
+  });
+
   it.each([
     "from: /backups/other/, replace: true",
     'toTime: "2026-01-31T12:00:00Z"',
