@@ -4,7 +4,7 @@
 {{- $name := include "rookery.name" . }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "metadata" "annotations" "rookery/restore-job" "" }}
 {{- if lookup "batch/v1" "Job" $.Release.Namespace . | dig "status" "succeeded" 0 }}
-{{- fail "restore.enabled is left from a restore that has ended. Add --set restore.from=,restore.toTime=,restore.ensemble=,restore.enabled=false" }}
+{{- fail "restore.enabled is left from a restore that has ended. Add --set restore.from=,restore.toTime=,restore.ensemble=,restore.clone=false,restore.replace=false,restore.enabled=false" }}
 {{- end }}
 {{- end }}
 apiVersion: v1

@@ -9,11 +9,11 @@ import { fetchHelm } from "./helm.ts";
 
 const CHART = join(REPOSITORY, "packaging/helm/rookery");
 
-async function rendered(values: string, chart = CHART): Promise<string> {
+async function rendered(values: string, chart = CHART, ...more: readonly string[]): Promise<string> {
   const directory = testDirectory();
   writeFileSync(join(directory, "values.yaml"), values);
   const flags = ["--kube-version=1.31.0", "--set=image.repository=r", `--values=${join(directory, "values.yaml")}`];
-  return outputOf([await fetchHelm(), "template", "zk", chart, ...flags], { env: { HOME: directory } });
+  return outputOf([await fetchHelm(), "template", "zk", chart, ...flags, ...more], { env: { HOME: directory } });
 }
 
 /** A copy of the chart with one file replaced or added. */
@@ -104,6 +104,15 @@ describe("the chart", { timeout: 700_000 }, () => {
   it("retains 14 full backups by default, also if they are weekly", async () => {
     const text = await rendered("backup: { bucket: s3://b/zk/, fullEvery: 7d }");
     expect(text).toMatch(/- --full-every=7d\s+- --keep=14\n/);
+  });
+
+  it("names in its notes an upgrade that ends any restore", async () => {
+    const chart = chartWith("templates/notes.yaml", 'notes: {{ include "rookery/templates/NOTES.txt" . | toJson }}');
+    for (const intent of ["clone", "replace"]) {
+      const values = `restore: { enabled: true, from: s3://b/production/, ${intent}: true }`;
+      const [flag = ""] = /(?<=upgrade with --set )\S+(?=\.\\n)/.exec(await rendered(values, chart)) ?? [];
+      expect(await rendered(values, CHART, `--set=${flag}`)).not.toContain("name: restore");
+    }
   });
 
   it.each([
