@@ -319,6 +319,14 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       );
     });
 
+    it("the backup of a stopped member fails beside a running server that cannot be asked", async () => {
+      await using peer = createServer((socket) => socket.on("error", () => {}).resume());
+      await once(peer.listen(ports.ports[0], "127.0.0.1"), "listening");
+      const file = join(testDirectory(), "full.backup");
+      await expect(backUp(at("3"), file)).rejects.toThrow(/Server 1 did not answer, but is running.*--config/);
+      expect(existsSync(file)).toBe(true);
+    });
+
     describe("with the log in dataLogDir", () => {
       beforeAll(async () => {
         for (const name of ["mounted", "returned", "unmounted"]) {

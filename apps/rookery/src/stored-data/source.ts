@@ -22,7 +22,7 @@ export interface Source {
    * takeover's copy of ZooKeeper.
    */
   readonly note?: string | undefined;
-  /** Set if writes may be lost with such files, or if another server has newer ones. */
+  /** Set if writes may be lost with such files, or if a running server has or may have newer ones. */
   readonly problem?: string | undefined;
   close(): Promise<void>;
 }
@@ -69,12 +69,13 @@ export async function openSource(
   };
 }
 
-/** Names the running servers that have newer writes than this stopped one, if there are any. */
+/** Names the running servers that have newer writes than this stopped one, or cannot be asked, if there are any. */
 async function newerText(engine: StorageEngine, config: string | undefined): Promise<string | undefined> {
-  const { newer } = await (await import("./other-servers.ts")).askOthers(engine, config);
+  const { askOthers, newerWrites } = await import("./other-servers.ts");
+  const losses = newerWrites(await askOthers(engine, config), "Back up that server instead.");
   // mutation: stopped-backup-asks-others
-  if (newer.length === 0) return undefined;
-  return `Back up server ${newer.map(({ id }) => id).join(" or ")} instead, which has newer writes.`;
+  if (losses.length === 0) return undefined;
+  return losses.map(({ text }) => text).join("\n");
 }
 
 /**
