@@ -458,8 +458,9 @@ Example:
 `;
 
 const EXPORT_NOTES = `
-Clients keep their sessions. To roll back to ZooKeeper's data from before the migration, export its old
-directory: ZooKeeper rejects clients that have used Rookery if it starts directly from that directory.
+Sessions with secret passwords expire, since ZooKeeper cannot check those. To roll back to ZooKeeper's data from
+before the migration, export its old directory: ZooKeeper rejects clients that have used Rookery if it starts
+directly from that directory.
 
 A running server needs a leader. The export of a stopped one has its whole log, and fails unless every other
 voter of its ensemble answers that it has no newer writes.
