@@ -9,11 +9,11 @@ import { fetchHelm } from "./helm.ts";
 
 const CHART = join(REPOSITORY, "packaging/helm/rookery");
 
-async function rendered(values: string, chart = CHART): Promise<string> {
+async function rendered(values: string, chart = CHART, ...more: readonly string[]): Promise<string> {
   const directory = testDirectory();
   writeFileSync(join(directory, "values.yaml"), values);
   const flags = ["--kube-version=1.31.0", "--set=image.repository=r", `--values=${join(directory, "values.yaml")}`];
-  return outputOf([await fetchHelm(), "template", "zk", chart, ...flags], { env: { HOME: directory } });
+  return outputOf([await fetchHelm(), "template", "zk", chart, ...flags, ...more], { env: { HOME: directory } });
 }
 
 /** A copy of the chart with one file replaced or added. */
@@ -101,6 +101,20 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(await rendered(`backup: { bucket: s3://b/zk/, keep: ${keep} }`)).toContain(`- --keep=${keep}\n`);
   });
 
+  it("retains 14 full backups by default, also if they are weekly", async () => {
+    const text = await rendered("backup: { bucket: s3://b/zk/, fullEvery: 7d }");
+    expect(text).toMatch(/- --full-every=7d\s+- --keep=14\n/);
+  });
+
+  it("names in its notes an upgrade that ends any restore", async () => {
+    const chart = chartWith("templates/notes.yaml", 'notes: {{ include "rookery/templates/NOTES.txt" . | toJson }}');
+    for (const intent of ["clone", "replace"]) {
+      const values = `restore: { enabled: true, from: s3://b/production/, ${intent}: true }`;
+      const [flag = ""] = /(?<=upgrade with --set )\S+(?=\.\\n)/.exec(await rendered(values, chart)) ?? [];
+      expect(await rendered(values, CHART, `--set=${flag}`)).not.toContain("name: restore");
+    }
+  });
+
   it.each([
     "from: /backups/other/, replace: true",
     'toTime: "2026-01-31T12:00:00Z"',
@@ -157,6 +171,21 @@ describe("the chart", { timeout: 700_000 }, () => {
       expect(stdout).toMatch(said);
     },
   );
+
+  // `rookery restore` has no certificate there, so it fails if a former member accepts connections.
+  it.skipIf(process.platform === "win32").each([
+    { id: 3, isRestored: false, said: /waits\n$/, permits: [] },
+    { id: 4, isRestored: false, said: /waits\n$/, permits: [] },
+    { id: 3, isRestored: true, said: /starts\n$/, permits: ["initialize"] },
+    { id: 4, isRestored: true, said: /starts\n$/, permits: [] },
+  ])("starts server $id only after server 1, which runs: $isRestored", async ({ id, isRestored, said, permits }) => {
+    const data = testDirectory();
+    const script = readFileSync(join(CHART, "files/restore.sh"), "utf8").replaceAll("/data", data);
+    const commands = `MYID=${id}; curl() { ${isRestored} && [[ $* == *zk-1:8080/livez ]]; }; sleep() { echo waits; exit 1; }`;
+    const { stdout } = await run(["bash", "-c", `${commands}\n(${script}\n) && echo starts`, "restore", "zk-%d", "3"]);
+    expect(stdout).toMatch(said);
+    expect(readdirSync(data)).toEqual(permits);
+  });
 
   it.each(["backup.sh", "restore.sh", "await-restore.sh"])(
     "asks the servers without the bucket's proxy in %s",
