@@ -14,8 +14,8 @@ function leaderAmong(world: World, hosts: readonly number[]): number | undefined
 }
 
 /** Takes a lock on this host and keeps asking there. From then on, nobody may lack it while its client trusts it. */
-function* hold(world: World, host: number): Story {
-  const holder = yield* Connection.open(world, host, { timeoutMs: SESSION_MS });
+function* hold(world: World, host: number, timeoutMs = SESSION_MS): Story {
+  const holder = yield* Connection.open(world, host, { timeoutMs });
   yield* holder.ask(create("/lock", CreateFlag.EPHEMERAL));
   yield* world.wait(200);
   let answeredUs = world.now;
@@ -25,7 +25,7 @@ function* hold(world: World, host: number): Story {
         if (code === ErrorCode.OK) answeredUs = world.now;
       });
     }
-    const isTrusted = world.now < answeredUs + (2000 * SESSION_MS) / 3;
+    const isTrusted = world.now < answeredUs + (2000 * timeoutMs) / 3;
     return isTrusted && isFree(world) && "the lock is free while its holder trusts it";
   });
 }
@@ -72,6 +72,19 @@ describe("a session whose server is cut off while electionTimeout is changed", (
           yield* world.wait(500);
         }
       }),
+  );
+
+  // The old leader answers for 9 s, and its client trusts it for 12 s more. The shorter length is logged after 18 s.
+  // kills mutation: inherited-lease-counts
+  it.each(withSeeds([{}]))("outlasts its client's trust, also after the shorter lease is logged", ({ seed }) =>
+    run(seed, function* (world) {
+      yield* started(world, { electionTimeoutMs: 9000 });
+      yield* world.write(1, "/first");
+      const old = leaderAmong(world, [1, 2, 3]) as number;
+      yield* hold(world, old, 18_000);
+      cutOff(world, old);
+      for (const host of othersThan(old)) world.start(host, SHORT);
+    }),
   );
 
   // kills mutation: leader-shortens-lease

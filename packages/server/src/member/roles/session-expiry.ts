@@ -51,6 +51,8 @@ export class SessionExpiry {
   private readonly contactsMs = new Map<number, number>();
   /** The sessions that a server may answer under an earlier leader. It knows no others. */
   private readonly inherited: WeakSet<ServerSession>;
+  /** The longest lease when this leader began. Once it has logged a shorter one, clients still trust earlier answers. */
+  private readonly inheritedLeaseMs: number;
   private timer: Timer | undefined;
 
   constructor(
@@ -67,6 +69,7 @@ export class SessionExpiry {
     this.electors = new Membership([...replication.core.outgoing, ...replication.core.configurations]);
     this.contactsMs.set(base.sid, replication.contact.outside(replication.role.epoch));
     this.inherited = new WeakSet(base.options.ensemble === undefined ? [] : sessions.all.values());
+    this.inheritedLeaseMs = replication.leases.longestMs;
     this.timer = runtime.every(checkMs, () => turn.run(() => this.expire()));
   }
 
@@ -152,6 +155,8 @@ export class SessionExpiry {
   private get earlierLeasesEndMs(): number {
     const { contactsMs, beganMs } = this;
     const agoMs = this.electors.quorumIndex((sid) => Math.max(0, beganMs - (contactsMs.get(sid) ?? beganMs)));
-    return beganMs - agoMs + onAnyClock(2 * this.replication.leases.longestMs);
+    // mutation: inherited-lease-counts
+    const leaseMs = Math.max(this.inheritedLeaseMs, this.replication.leases.longestMs);
+    return beganMs - agoMs + onAnyClock(2 * leaseMs);
   }
 }
