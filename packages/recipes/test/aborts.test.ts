@@ -86,11 +86,7 @@ describe.each([
     for (const lead of [undefined, returns, throws]) expect(await outcomeOf(lead, true)).toBe("resolved");
   });
 
-  it("fails without autoRequeue if its function has not begun, or has not returned", async () => {
-    for (const lead of [undefined, throws]) expect(await outcomeOf(lead, false)).toBe("ABORTED");
-  });
-
-  it("resolves without autoRequeue if its function has returned, unless that was too late", async () => {
-    expect(await outcomeOf(returns, false)).toBe(reason === undefined ? "resolved" : "ABORTED");
+  it("fails without autoRequeue, also if its function returns at the signal", async () => {
+    for (const lead of [undefined, returns, throws]) expect(await outcomeOf(lead, false)).toBe("ABORTED");
   });
 });

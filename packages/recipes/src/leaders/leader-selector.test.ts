@@ -162,10 +162,11 @@ describe("a leader selector", () => {
     const b = await selector(untilLost);
     const controller = new AbortController();
     const leading = a.run({ signal: controller.signal });
+    leading.catch(() => {});
     await expect.poll(() => a.isLeader).toBe(true);
     await expect(b.run({ timeoutMs: 50 })).rejects.toMatchObject({ code: "TIMEOUT" });
     controller.abort();
-    await leading;
+    await expect(leading).rejects.toMatchObject({ code: "ABORTED" });
     await world.expectNothingLeft(PATH);
   });
 

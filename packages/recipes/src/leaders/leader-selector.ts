@@ -22,7 +22,7 @@ import type { Leftovers } from "../support/leftovers.ts";
 import { type Hold, holdOf, lossOf } from "../support/lock-lease.ts";
 import { problemsTo } from "../support/notify.ts";
 import { hasTemporaryCause, type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
-import { isStop, runUntilStopped } from "../support/stopping.ts";
+import { runUntilStopped } from "../support/stopping.ts";
 import { contend, type Queue } from "../support/ticket.ts";
 import { Patience } from "../support/waiter-load-shedding.ts";
 import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
@@ -110,7 +110,7 @@ export class LeaderSelector implements AsyncDisposable {
    * Queues, leads, and resolves when `lead` has returned; with `autoRequeue`, when the selector has been closed. May be
    * called again after that. `timeoutMs` and `signal` limit the whole call. If they end it while `lead` runs, the lease
    * is aborted, and the call waits for `lead` to return. With `autoRequeue`, it resolves after an abort of `signal`.
-   * Without, it resolves only if `lead` has returned, and `signal` has not timed out.
+   * Without, it fails with `ABORTED` even if `lead` returns, since `lead` may have been cut short.
    *
    * @throws What `lead` throws, though with `autoRequeue` only a lasting error while its lease was good.
    *   Without `autoRequeue`, {@link LeaseLostError} if `lead` returns after its lease was lost.
@@ -125,7 +125,7 @@ export class LeaderSelector implements AsyncDisposable {
     const patience = this.autoRequeue ? undefined : new Patience();
     // For `retry`, the writes of `lead` must count whatever error ends this call.
     this.inCaller = captureContext();
-    const campaign = (signal: AbortSignal) => this.campaign(signal, patience, options?.signal);
+    const campaign = (signal: AbortSignal) => this.campaign(signal, patience);
     const limited = limit(`running for ${this.path}`, options, campaign, WAIT_RULES, patience);
     const running = (this.autoRequeue ? runUntilStopped(options?.signal, limited) : limited).finally(() => {
       this.running = undefined;
@@ -183,8 +183,7 @@ export class LeaderSelector implements AsyncDisposable {
     return this.close();
   }
 
-  /** @param stop - The caller's signal. `signal` follows it, and the timeout. */
-  private async campaign(signal: AbortSignal, patience: Patience | undefined, stop?: AbortSignal): Promise<void> {
+  private async campaign(signal: AbortSignal, patience: Patience | undefined): Promise<void> {
     const ended = new AbortController();
     const unfollow = follow(ended, [signal, this.closing.signal]);
     const recovery = new Recovery(this.client, this.report);
@@ -199,8 +198,7 @@ export class LeaderSelector implements AsyncDisposable {
     } finally {
       unfollow();
     }
-    // `lead` has returned. Whether it was cut short is unknown, so only a stop is no failure.
-    if (!isStop(signal.reason, stop)) signal.throwIfAborted();
+    signal.throwIfAborted();
   }
 
   /** Queues and leads once. Returns false if `lead` could not begin, or has met a refusal. */
