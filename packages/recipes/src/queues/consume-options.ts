@@ -12,8 +12,8 @@ export interface ItemContext {
   /**
    * Aborted when the lock is lost, as the signal of a `Lease` is, or with `TIMEOUT` when `jobTimeoutMs` has passed, or
    * with `ABORTED` when `graceMs` has passed or an operator interrupts the run. From then on, another consumer may work
-   * on the same item. If the handler finishes in spite of a lost lock, the item is deleted unless another consumer has
-   * begun.
+   * on the same item. A handler that has read this signal, and returns after a lost lock, may have stopped early, so
+   * its item runs again. If it has never read the signal, the item is deleted unless another consumer has begun.
    */
   readonly signal: AbortSignal;
   /** A fencing token: the zxid that created the lock. A consumer that gets the same item later has a higher one. */

@@ -86,6 +86,8 @@ export class Job<T> {
   /** Ends the wait for the handler or for `onFailure`. */
   private giveUp: ((reason: unknown) => void) | undefined;
   private isHandling = true;
+  /** Whether the handler has read its signal. Otherwise it cannot have returned because of it. */
+  private hasTakenSignal = false;
   private wasDisconnected = false;
   /** The last call that has set a watch on the lock. */
   private watching: Promise<unknown> = Promise.resolve();
@@ -161,7 +163,11 @@ export class Job<T> {
   private async attempt(item: Item): Promise<FinishStep> {
     const { host, run } = this;
     const event = this.eventOf(item);
-    const context = contextOf(event, this.abort.signal, run);
+    const takeSignal = () => {
+      this.hasTakenSignal = true;
+      return this.abort.signal;
+    };
+    const context = contextOf(event, takeSignal, run);
     const startedAt = performance.now();
     notify(host.events, "started", { ...event, crashes: run.crashes });
     // The client pings a silent server after a third of the session timeout, and drops the connection after another
@@ -226,6 +232,7 @@ export class Job<T> {
     }
     // A handler that returns because of its signal has not done the job.
     if (this.interruption !== undefined) throw this.interruption;
+    if (this.hasTakenSignal) this.abort.signal.throwIfAborted();
   }
 
   /**
@@ -432,7 +439,13 @@ function orIfTooLarge<R>(first: Promise<R>, second: () => Promise<R>): Promise<R
   return first.catch((error) => (isCoordinationError(error, "REQUEST_TOO_LARGE") ? second() : Promise.reject(error)));
 }
 
-function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): ItemContext {
-  const context = { ...event, signal, token };
+function contextOf(event: JobEvent, takeSignal: () => AbortSignal, { token }: Run): ItemContext {
+  const context = {
+    ...event,
+    get signal() {
+      return takeSignal();
+    },
+    token,
+  };
   return Object.defineProperty(context, "toJSON", { value: () => ({ ...event, token: String(token) }) });
 }

@@ -487,7 +487,7 @@ describe("a consumer", () => {
     },
   );
 
-  it("a consumer deletes an item that it finished after an expiry, unless another consumer has begun it", async () => {
+  it("a consumer keeps an item whose handler returns at the signal of a lost lock", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -497,6 +497,23 @@ describe("a consumer", () => {
         stop.abort();
         await server.expireSession(client.sessionId);
         if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      },
+      { signal: stop.signal },
+    );
+    expect(await queue.counts()).toMatchObject({ waiting: 1, active: 0, retrying: 0 });
+  });
+
+  it("a consumer deletes an item that was finished after an expiry by a handler that takes no signal", async () => {
+    const client = await newClient();
+    const queue = textQueue(client);
+    await queue.offer("a");
+    const stop = new AbortController();
+    await queue.consume(
+      async () => {
+        stop.abort();
+        const { sessions } = client.stats;
+        await server.expireSession(client.sessionId);
+        await vi.waitFor(() => expect(client.stats.sessions).toBe(sessions + 1));
       },
       { signal: stop.signal },
     );
