@@ -8,6 +8,7 @@
  */
 import { CoordinationError, type Zxid } from "@rookery/client";
 import { messageOf } from "./describe-error.ts";
+import { recogniseCopies } from "./recognise-copies.ts";
 import type { WaitOptions } from "./waiting.ts";
 
 export interface Lease extends AsyncDisposable {
@@ -63,3 +64,5 @@ export class LeaseLostError<T = unknown> extends CoordinationError {
     this.result = result;
   }
 }
+
+recogniseCopies(LeaseLostError, "LeaseLostError");
