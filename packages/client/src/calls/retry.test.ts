@@ -74,11 +74,21 @@ describe("retry", () => {
     };
     for (const operation of ["create", "multi", "setData", "setACL", "delete", "reconfig"]) {
       const once = act(operation);
-      await expect(retry(once.failing, { retries: 2, pauseMs: 1 })).rejects.toThrow("lost");
+      await expect(retry(once.failing, { retries: 2, pauseMs: 1 })).rejects.toMatchObject({
+        code: "CONNECTION_LOSS",
+        outcome: "unknown",
+        operation,
+        message: expect.stringMatching(/^lost; .*when: isTransient/),
+      });
       expect(once.tries(), operation).toBe(1);
     }
     const told = act("create");
     await expect(retry(told.failing, { retries: 2, pauseMs: 1, when: isTransient })).rejects.toThrow("lost");
     expect(told.tries()).toBe(3);
+  });
+
+  it("retry throws an error of a subclass as it is, since that may carry a value", async () => {
+    const error = new (class extends CoordinationError {})("CONNECTION_LOSS", "lost", { outcome: "unknown" });
+    await expect(retry(() => Promise.reject(error))).rejects.toBe(error);
   });
 });

@@ -56,15 +56,20 @@ function isSafeToRepeat(error: unknown): boolean {
   return isCoordinationError(error, ...TRANSIENT) && error.outcome !== "unknown";
 }
 
-/** Gives a transient error the outcome `unknown` if an earlier step of the try has written. */
+/** If the try has written or may have, its transient error gets the outcome `unknown`, and says why it is final. */
 async function withOutcomeOfTry<T>(act: () => Promise<T>): Promise<T> {
   const tally = { writes: 0 };
   try {
     return await asTry(tally, act);
   } catch (error) {
-    if (tally.writes === 0 || !isSafeToRepeat(error)) throw error;
-    const text = "retry does not repeat a try that has written: retry the later steps alone, or pass when: isTransient";
-    const { code, message, operation, path } = error as CoordinationError;
+    if (!isCoordinationError(error, ...TRANSIENT)) throw error;
+    // A subclass may carry a value that its caller needs.
+    const isKept = error.outcome === "unknown" ? error.constructor !== CoordinationError : tally.writes === 0;
+    if (isKept) throw error;
+    const text =
+      "retry does not repeat a try that may have written: retry the later steps alone, " +
+      "or pass when: isTransient if a repetition is safe";
+    const { code, message, operation, path } = error;
     throw new CoordinationError(code, `${message}; ${text}`, { operation, path, outcome: "unknown", cause: error });
   }
 }
