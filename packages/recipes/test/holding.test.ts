@@ -17,7 +17,8 @@ it("withLock rejects with the work's result if only its release finds that the z
     setImmediate(() => server.resume());
     return "booked";
   };
-  const expected = { code: "LEASE_LOST", result: "booked", cause: { code: "NO_NODE" } };
+  const message = expect.stringContaining("catch the code LEASE_LOST");
+  const expected = { code: "LEASE_LOST", message, result: "booked", cause: { code: "NO_NODE" } };
   await expect(new recipes.Mutex(zk, "/it").withLock(work)).rejects.toMatchObject(expected);
 });
 

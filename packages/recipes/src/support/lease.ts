@@ -59,7 +59,9 @@ export class LeaseLostError<T = unknown> extends CoordinationError {
   readonly result: T;
 
   constructor(path: string, result: T, cause: unknown) {
-    const text = `${path}: the lease was lost before its work ended: ${messageOf(cause)}`;
+    const text =
+      `${path}: the lease was lost before its work ended: ${messageOf(cause)}. If the work is safe beside another ` +
+      "holder, as with a fencing token, catch the code LEASE_LOST and use the error's result";
     super("LEASE_LOST", text, { path, cause, outcome: "unknown" });
     this.result = result;
   }
