@@ -6,7 +6,7 @@ export WITH_PREVIOUS=1
 [[ -n ${PREVIOUS_IMAGE:-} && -n ${HELM:-} ]] || not_run "PREVIOUS_IMAGE, and HELM for the cluster of KUBECTL"
 previous=$cache/kubernetes-previous
 rm -rf "$previous" && mkdir "$previous"
-git -C "$repo" archive "$(previous_release)" packaging | tar -xC "$previous"
+git -C "$repo" archive "$(previous_release)" | tar -xC "$previous"
 
 h() { $HELM --namespace "$namespace" "$@" >/dev/null 2> >(sed "/symbolic link/d" >&2); }
 image_values() { echo "image.repository=${1%:*},image.tag=${1##*:}"; }
