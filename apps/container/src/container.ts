@@ -27,6 +27,8 @@ export interface Plan {
    * again.
    */
   readonly keepsFile: boolean;
+  /** An operator program changes the lines with each reconfig, so the next container has the new members. */
+  readonly followsMembers?: true;
   /** The contents of files with secrets, by file name. */
   readonly files?: Readonly<Record<string, string>>;
   /** System properties for the server and for zkCli.sh. */

@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { GENERATED_HEADING } from "@rookery/config/internal/text";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 
@@ -33,4 +34,10 @@ it("a removed key in zoo.cfg is refused before the data directory is touched", (
 it("the variables of a Kubernetes service named rookery-servers are not refused", () => {
   const variables = { ROOKERY_SERVERS_PORT: "tcp://10.0.0.7:2181", ROOKERY_SERVERS_SERVICE_HOST: "10.0.0.7" };
   expect(prepare(testDirectory(), variables).status).toBe(0);
+});
+
+it("a zoo.cfg from the variables tells the server that its changes do not last", () => {
+  const directory = testDirectory();
+  prepare(directory, { ZOO_SERVERS: "server.1=a:2888:3888;2181" });
+  expect(readFileSync(join(directory, "zoo.cfg"), "utf8").startsWith(GENERATED_HEADING)).toBe(true);
 });

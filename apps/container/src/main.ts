@@ -7,7 +7,7 @@ import { execFileSync, type StdioOptions, spawn, spawnSync } from "node:child_pr
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { decodeText, parseProperties, unquoted } from "@rookery/config/internal/text";
+import { decodeText, GENERATED_HEADING, parseProperties, unquoted } from "@rookery/config/internal/text";
 import {
   type Container,
   idOf,
@@ -21,8 +21,6 @@ import {
 } from "./container.ts";
 import { FAMILIES, familyOf } from "./family.ts";
 import { takeOver } from "./take-over.ts";
-
-const HEADING = "# Made from the container's variables.\n";
 
 const [called = "any", conf = "/conf", memory = "/dev/shm/rookery"] = process.argv.slice(2);
 const variables = new Variables(process.env);
@@ -102,15 +100,15 @@ function lockUntilExit(path: string): void {
 }
 
 /** Returns the effective zoo.cfg. An existing file overrides the environment variables, as in ZooKeeper's images. */
-function configure({ lines, keepsFile, files = {}, flags = "" }: Plan): string {
+function configure({ lines, keepsFile, followsMembers, files = {}, flags = "" }: Plan): string {
   rmSync(memory, { recursive: true, force: true });
   mkdirSync(memory, { mode: 0o700 });
   const path = join(conf, "zoo.cfg");
-  const wanted = HEADING + textOf(lines);
+  const wanted = (followsMembers ? "" : GENERATED_HEADING) + textOf(lines);
   const found = existsSync(path) ? read(path) : undefined;
   if (found !== undefined && !found.startsWith(wanted))
     report(`${path} exists, so environment variables are not written to it`);
-  if (found !== undefined && !found.startsWith(HEADING)) return found;
+  if (found !== undefined && !found.startsWith(GENERATED_HEADING)) return found;
   for (const [name, text] of Object.entries(files)) writeFileSync(join(memory, name), text, { mode: 0o600 });
   if (flags !== "")
     writeFileSync(join(memory, "flags.sh"), `export JVMFLAGS='${flags.replaceAll("'", "'\\''")}'" $JVMFLAGS"\n`);

@@ -45,5 +45,5 @@ export function strimzi({ variables, fullHostname, read, list, memory }: Contain
     "authorities.pem": authorities.map((name) => read(`${AUTHORITIES}/${name}`)).join("\n"),
   };
   const flags = variables.get("STRIMZI_JAVA_SYSTEM_PROPERTIES") ?? "";
-  return { lines, myid: `${Number(ordinal) + 1}`, keepsFile: false, files, flags };
+  return { lines, myid: `${Number(ordinal) + 1}`, keepsFile: false, followsMembers: true, files, flags };
 }

@@ -4,6 +4,7 @@ import { accessSync, constants, linkSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { type ConfigurationInput, configure } from "@rookery/config";
 import { type EnsembleOptions, idOf, staticTextOf } from "@rookery/config/internal";
+import { GENERATED_HEADING } from "@rookery/config/internal/text";
 
 /**
  * Makes the change of `dynamic-config-writer.ts` in memory. Lines from flags or from the environment outlast it.
@@ -15,6 +16,7 @@ export function canRewriteLines(
 ): boolean {
   const file = sources?.file;
   if (sources === undefined || file === undefined || !isReplaceable(file.path)) return false;
+  if (file.text.startsWith(GENERATED_HEADING)) return false;
   const lines = members.map((one) => `server.${idOf(one)}=${one.sid}.invalid:1:2:${one.role}\n`);
   const dynamic = { path: `${resolve(file.path)}.dynamic.0`, text: lines.join("") };
   const text = staticTextOf(file, dynamic, sources);

@@ -4,6 +4,7 @@
  */
 export { decodeText } from "@rookery/credentials/internal";
 export { trimmed, unquoted } from "./as-typed.ts";
+export { GENERATED_HEADING } from "./generated-heading.ts";
 export { faultOfFlag, jaasFilePath, propertyOf, wordsOf } from "./jvm-flags.ts";
 export { type PropertyEntry, parseProperties } from "./properties.ts";
 export { removalOf } from "./removed-names.ts";
