@@ -19,7 +19,7 @@ import { includeInReports } from "./diagnostics.ts";
 import { JaasReloader } from "./jaas-reloader.ts";
 import { keepExitReasonIn } from "./log.ts";
 import { loadProviders } from "./providers.ts";
-import { canRewriteLines } from "./rewritable-lines.ts";
+import { canRewriteLines, lastingSources } from "./rewritable-lines.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
 import { printReadyLine } from "./startup-messages.ts";
@@ -75,7 +75,8 @@ export async function serveMember(
   };
   const vouched = existsSync(join(directory, INITIALIZE_FILE));
   // During a takeover the files are ZooKeeper's.
-  const sources = takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined;
+  const sources =
+    takeover === undefined && values.reconfigEnabled === true ? lastingSources(configuration.sources) : undefined;
   const own = ensemble && { ...ensemble, vouched, sasl: peers, rewritesLines: canRewriteLines(ensemble, sources) };
   let audit: AuditSink | undefined;
   try {

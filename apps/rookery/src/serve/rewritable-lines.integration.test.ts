@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type ConfigurationInput, configure } from "@rookery/config";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
-import { canRewriteLines } from "./rewritable-lines.ts";
+import { canRewriteLines, lastingSources } from "./rewritable-lines.ts";
 
 it.each([
   ["an operator's file", "# Ours.\n", true],
@@ -17,5 +17,5 @@ it.each([
   const sources: ConfigurationInput = { flags: { myid: "1" }, variables: {}, file, read };
   const outcome = configure(sources);
   if (!outcome.ok || outcome.configuration.ensemble === undefined) throw new Error("the settings have no ensemble");
-  expect(canRewriteLines(outcome.configuration.ensemble, sources)).toBe(lasts);
+  expect(canRewriteLines(outcome.configuration.ensemble, lastingSources(sources))).toBe(lasts);
 });

@@ -7,6 +7,14 @@ import { type EnsembleOptions, idOf, staticTextOf } from "@rookery/config/intern
 import { GENERATED_HEADING } from "@rookery/config/internal/text";
 
 /**
+ * The sources into whose file the server writes a reconfig. A file that the image has made stays as it is, so that the
+ * server always knows the lines with which the next container starts.
+ */
+export function lastingSources(sources: ConfigurationInput | undefined): ConfigurationInput | undefined {
+  return sources?.file?.text.startsWith(GENERATED_HEADING) ? undefined : sources;
+}
+
+/**
  * Makes the change of `dynamic-config-writer.ts` in memory. Lines from flags or from the environment outlast it.
  * @param sources - Undefined if this server writes no reconfig into its files.
  */
@@ -16,7 +24,6 @@ export function canRewriteLines(
 ): boolean {
   const file = sources?.file;
   if (sources === undefined || file === undefined || !isReplaceable(file.path)) return false;
-  if (file.text.startsWith(GENERATED_HEADING)) return false;
   const lines = members.map((one) => `server.${idOf(one)}=${one.sid}.invalid:1:2:${one.role}\n`);
   const dynamic = { path: `${resolve(file.path)}.dynamic.0`, text: lines.join("") };
   const text = staticTextOf(file, dynamic, sources);

@@ -66,7 +66,7 @@ export function whyMismatched(view: View): Diagnosis | undefined {
 export function outgrownText(view: View, sids: readonly number[]): string {
   return (
     `with empty disks, server ${idsIn(view, sids).join(", ")} would bootstrap a second ensemble from server.N lines that are no quorum of the ` +
-    "members; restart them with db.autocreate=false, or with these lines in a zoo.cfg that they can rewrite"
+    "members; restart them with db.autocreate=false, or with these lines in a zoo.cfg of your own that they can rewrite"
   );
 }
 
