@@ -96,7 +96,7 @@ export function programRows({ server, java }: Toolbox): readonly Row[] {
     ),
     command(
       "state of # znodes",
-      { ...STORED, buys: "the state after the log, for which it loads the server's code" },
+      { ...STORED, buys: "the state after a replay of the log, and not only a snapshot" },
       async (stage) => ["state", await dataDirOf(stage)],
       async (stage) => ["server.SnapshotFormatter", newest(await dataDirOf(stage), "snapshot")],
     ),
