@@ -45,12 +45,12 @@ function javaDate(ms: number): string {
   if (Number.isNaN(date.getTime())) return String(ms);
   // The text is, for example, "Fri Dec 18 2026 16:46:45 GMT+0100 (…)".
   const [day, month, dayOfMonth, year, time, ...rest] = date.toString().split(" ");
-  const zone = rest.join(" ");
+  const zone = `${year} ${rest}`;
   if (!shortZones.has(zone)) shortZones.set(zone, zoneOf(date));
   return `${day} ${month} ${dayOfMonth} ${time} ${shortZones.get(zone)} ${year}`;
 }
 
-/** By a zone's offset and long name. Finding a short name takes a millisecond. */
+/** By the year, and a zone's offset and long name. Finding a short name takes a millisecond. */
 const shortZones = new Map<string, string>();
 
 /**
