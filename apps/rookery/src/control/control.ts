@@ -13,6 +13,7 @@ import { pipeline } from "node:stream/promises";
 import { BackupError, type BackupErrorCode, takeFull, takeIncremental } from "@rookery/backup";
 import { countersIn, snapshotBytesOf, writeSnapshot, zxidOf } from "@rookery/backup/internal";
 import type { Drain, DrainState, Logger } from "@rookery/server";
+import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
 import { openSocketAddress, withSocketAddress } from "@rookery/storage/internal";
 import { Refusal } from "../stored-data/refusal.ts";
@@ -159,8 +160,6 @@ export async function openControl(directory: string, backups: BackupService, dra
       return streaming;
     });
   });
-  // The commands that only ask this socket need none of the server's code.
-  const { DescriptorBudget } = await import("@rookery/server/internal");
   const descriptors = new DescriptorBudget();
   server.on("connection", (socket) => descriptors.admits("operator", socket) || socket.destroy());
   await rm(join(directory, SOCKET), { force: true });

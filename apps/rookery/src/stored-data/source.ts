@@ -3,8 +3,9 @@ import { basename, dirname } from "node:path";
 import { Readable } from "node:stream";
 import { takeFull, takeIncremental } from "@rookery/backup";
 import { replay, type Scratch, type Steps, spoolZooKeeper, type ZooKeeperRange } from "@rookery/backup/internal";
+import { STATE_TABLES } from "@rookery/server";
+import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, ReadOptions, StorageEngine } from "@rookery/storage";
-import { STATE_TABLES } from "@rookery/tree";
 import { askForBackup, isServed } from "../control/control.ts";
 import { engineNameIn, readEngine } from "../engine.ts";
 import { type Accepted, accept, type Loss } from "./losses.ts";
@@ -138,7 +139,6 @@ export async function readAllOfZooKeeper(
 
 /** Whether this server is the only voter, so that no other can have acknowledged a write. */
 export async function isOnlyVoterIn(engine: StorageEngine): Promise<boolean> {
-  const { othersIn } = await import("@rookery/server/internal");
   return (await othersIn(engine)).length === 0;
 }
 
