@@ -14,7 +14,7 @@ const SERVER_LAYERS = [
   ["sockets/"],
   ["secure/"],
   ["options.ts", "sasl/"],
-  ["ensemble/", "start-options.ts", "settings.ts"],
+  ["ensemble/", "start-options.ts"],
   ["identity/"],
   ["member/context.ts", "member/metrics/", "member/scheduling/"],
   ["member/startup/", "memory-budget.ts", "time-slice.ts"],
@@ -30,7 +30,7 @@ const SERVER_LAYERS = [
   ["peer/"],
   ["server.ts"],
   ["ask-peers.ts", "standalone-port.ts", "testing/"],
-  ["index.ts", "internal.ts"],
+  ["index.ts", "internal.ts", "settings.ts"],
 ];
 
 /** @param {readonly Member[]} members @returns {readonly string[]} */
