@@ -61,8 +61,8 @@ export function readChildren(input: JuteReader): ChildrenResult {
 export function readNames(input: JuteReader): readonly string[] {
   const count = input.count();
   if (count < 0) throw new ProtocolError("NULL_VALUE", "a list of names is null");
-  const names: string[] = [];
-  for (let at = 0; at < count; at++) names.push(input.text());
+  const names = new Array<string>(count);
+  for (let at = 0; at < count; at++) names[at] = input.text();
   return names;
 }
 

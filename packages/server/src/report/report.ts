@@ -1,5 +1,6 @@
 /** What the four-letter words report on, and the little that they must remember between calls. */
 
+import { ConnectionStats } from "../member/clients/connection-stats.ts";
 import type { Member } from "../member/member.ts";
 import type { Runtime } from "../runtime-interfaces.ts";
 import type { ClientHosts } from "./admission.ts";
@@ -45,7 +46,7 @@ export class Report {
 
   /** The four-letter word `crst`. */
   resetConnections(): void {
-    for (const client of this.member.connections.clients) client.stats.reset();
+    for (const client of this.member.connections.clients) client.stats = new ConnectionStats();
   }
 
   /** The difference between wall time and monotonic time, as of now. */

@@ -125,7 +125,7 @@ export class Client implements KeeperReader {
   readonly outbox: Readonly<Outbox>;
   readonly out: JuteWriter;
   readonly vitals: Readonly<Vitals> = new Vitals();
-  readonly stats: Readonly<ConnectionStats> = new ConnectionStats();
+  stats: Readonly<ConnectionStats> = new ConnectionStats();
   /** It is among the clients that the pump will visit. */
   isReady = false;
   /** An authentication provider has yet to answer. No request of the client may be handled meanwhile. */

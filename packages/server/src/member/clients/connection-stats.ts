@@ -38,8 +38,4 @@ export class ConnectionStats {
     this.latencies++;
     this.latencySumMs += latencyMs;
   }
-
-  reset(): void {
-    Object.assign(this, new ConnectionStats());
-  }
 }
