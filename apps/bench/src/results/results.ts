@@ -16,7 +16,7 @@ export const PARTS = {
   locks: ["locks --etcd --steady 60", 20],
   zoneLocks: ["locks --delay 1 --steady 60", 15],
   node: ["locks --node --steady 30", 8],
-  breadth: ["breadth", 12],
+  breadth: ["breadth", 26],
 } as const;
 
 export interface Measurement {

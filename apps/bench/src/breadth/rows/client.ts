@@ -41,7 +41,11 @@ function ignore(): void {}
 const PAGES = "a list of any length in the memory of one page";
 
 export const CLIENT_ROWS: readonly Row[] = [
-  withClient("get of # B", VALUE, (zk, { path }) => inTurn(() => zk.get(path))),
+  withClient(
+    "get of # B",
+    { ...VALUE, buys: "Node's ordinary sockets, whose pieces of 64 KiB must be copied into one value" },
+    (zk, { path }) => inTurn(() => zk.get(path)),
+  ),
   withClient("set of # B", VALUE, (zk, { path, size }) => {
     const data = Buffer.alloc(size, "v");
     return inTurn(() => zk.set(path, data));
@@ -145,12 +149,15 @@ export const CLIENT_ROWS: readonly Row[] = [
       return steps.commit();
     }),
   ),
-  withClient("reads of #", BATCH, (zk, { path, size }) =>
-    inTurn(() => {
-      const steps = zk.reads();
-      for (let at = 0; at < size; at++) steps.get(childOf(path, at));
-      return steps.commit();
-    }),
+  withClient(
+    "reads of #",
+    { ...BATCH, buys: "a copy of each value, so that one which is kept does not keep the whole reply alive" },
+    (zk, { path, size }) =>
+      inTurn(() => {
+        const steps = zk.reads();
+        for (let at = 0; at < size; at++) steps.get(childOf(path, at));
+        return steps.commit();
+      }),
   ),
   withClient(
     "ensurePath of # levels that exist",

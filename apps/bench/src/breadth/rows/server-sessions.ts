@@ -147,7 +147,7 @@ export const SESSION_ROWS: readonly Row[] = [
   },
   {
     name: "closeSession with # watches",
-    buys: SHUTDOWN,
+    buys: `the upkeep of each client's share of the watches' memory, and ${SHUTDOWN}`,
     sizes: OWNED,
     isLinear: true,
     prepare: (stage) => closing(stage, (session) => watchMissing(session, stage.path, stage.size)),
