@@ -45,8 +45,7 @@ export function reusedValuesChecks(releases: readonly Release[]): Check[] {
         for (const [name, values] of Object.entries(UPGRADES)) {
           context.step = name;
           const fresh = await render(context, join(context.root, CHART), values);
-          // A reused number of full backups keeps its meaning. A new installation keeps as many days.
-          const upgraded = (await render(context, reused, values)).map((line) => line.replace(/--keep=\d+$/, "$&d"));
+          const upgraded = await render(context, reused, values);
           const at = fresh.findIndex((line, each) => line !== upgraded[each]);
           if (at >= 0) context.report(`renders ${upgraded[at]?.trim()}, and a new installation ${fresh[at]?.trim()}`);
         }
