@@ -9,7 +9,7 @@ export interface Comparison {
   readonly after: Profile;
 }
 
-/** Half of the 5 % that must not pass. Two counts of one build differ by up to 1.9 %. */
+/** Half of the 5 % that must not pass. Two counts of one build differ by up to 2.3 %. */
 const MARGIN = 1.025;
 
 export function hasRisen({ before, after }: Comparison): boolean {
