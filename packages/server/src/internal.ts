@@ -21,7 +21,6 @@ export { type Loss, type Remedy, textOf } from "./ensemble/remedy.ts";
 export { SupersededError } from "./identity/operator-messages.ts";
 export { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
 export { changeLimits, LIMITS_PATH, LimitsError, readLimits } from "./limits-document.ts";
-export { LOG_LEVELS, logLevelOf } from "./log-level-aliases.ts";
 export { SILENT } from "./logger.ts";
 export type { Client } from "./member/clients/client.ts";
 export { IdentityReader } from "./member/clients/identity-codec.ts";
