@@ -216,7 +216,7 @@ export class Client extends EventEmitter {
       this.getChildren(paths[at] as string, (error, children) => {
         if (hasFailed) return;
         hasFailed = error !== null;
-        if (error !== null) return done(error, undefined);
+        if (error !== null) return done(error);
         for (lists.set(at, children); lists.has(answered); lists.delete(answered++)) {
           const parent = paths[answered] === "/" ? "" : paths[answered];
           for (const child of lists.get(answered) ?? []) paths.push(`${parent}/${child}`);

@@ -95,9 +95,7 @@ it("like the original, the package creates, reads, changes and removes znodes", 
       ["mkdirp", "/a/b/c/d"],
       ["mkdirp", "/a/e/f/g"],
       ["getData", "/a/b"],
-      // The original lists only one level, which its documentation does not intend. recovery.integration.test.ts has
-      // deeper trees.
-      ["remove", "/a/b/c/d"],
+      ["listSubTreeBFS", "/a/b"],
       ["removeRecursive", "/a/b"],
       ["listSubTreeBFS", "/a"],
       ["listSubTreeBFS", "/none"],

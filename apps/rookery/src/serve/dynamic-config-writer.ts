@@ -46,7 +46,7 @@ export function followReconfigs({ admin, stopped }: RunningServer, sources: Conf
 }
 
 /** Writes the files in an order that lets the server start after a crash at any step. */
-export async function writeConfigFiles(config: string, sources: ConfigurationInput): Promise<void> {
+async function writeConfigFiles(config: string, sources: ConfigurationInput): Promise<void> {
   const path = sources.file?.path;
   const published = path === undefined ? undefined : dynamicFileOf(path, config);
   if (path === undefined || published === undefined) return;
