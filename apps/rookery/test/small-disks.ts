@@ -122,7 +122,7 @@ export class SmallDisks {
   async #fill(znodeBytes: number): Promise<string[][]> {
     const batches: string[][] = [];
     const count = Math.min(2000, Math.ceil(400_000 / znodeBytes));
-    for (let refusals = 0; refusals < 3; ) {
+    for (let refusals = 0; refusals < 3;) {
       const paths = Array.from({ length: count }, (_, at) => `/leak/${batches.length}-${at}`);
       const code = await this.#multi(paths.map((path) => create(path, znodeBytes)));
       if (code !== ErrorCode.SYSTEMERROR) batches.push(paths);

@@ -103,7 +103,7 @@ export async function* readBlocks(bytes: AsyncIterable<Uint8Array>, name: string
       throw new BackupError("UNKNOWN_FORMAT", `${name} is not a backup: it does not begin with ${MAGIC.toString()}.`);
     }
     let checksum = crc32(MAGIC);
-    for (let previous: Block | undefined; previous?.type !== "end"; ) {
+    for (let previous: Block | undefined; previous?.type !== "end";) {
       const at = source.position;
       const header = await source.take(HEADER_BYTES);
       if (header.length < HEADER_BYTES) throw cut(name, at);
@@ -200,7 +200,7 @@ export function encodeRow(table: number, key: Uint8Array, value: Uint8Array): Bu
 
 function decodeRows(bytes: Buffer): StateChange[] {
   const rows: StateChange[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const table = bytes.readUInt8(at);
     if (table >= STATE_TABLES.length) throw newer("The backup", `has a table ${table}`);
     const keyAt = at + ROW_BYTES;
@@ -229,7 +229,7 @@ export function encodeEntry({ index, epoch, counter, chain, kind, payload }: Log
 
 function decodeEntries(bytes: Buffer): LogEntry[] {
   const entries: LogEntry[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const start = at + ENTRY_BYTES;
     const end = start + bytes.readUInt32LE(at + 24);
     entries.push({

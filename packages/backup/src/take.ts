@@ -67,7 +67,7 @@ export async function* takeFull(
     for (let table = 0; table < STATE_TABLES.length; table++) {
       let rows: Buffer[] = [];
       let bytes = 0;
-      for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
+      for (let from: Buffer | undefined = ZERO; from !== undefined;) {
         const untilMs = performance.now() + SLICE_MS;
         const goesOn = (key: Uint8Array): boolean => {
           if (bytes >= BLOCK_BYTES || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);

@@ -7,16 +7,7 @@ import { s3Bucket } from "../src/store/s3/s3.ts";
 import type { S3Options } from "../src/store/s3/s3-options.ts";
 
 export type Operation =
-  | "list"
-  | "get"
-  | "head"
-  | "put"
-  | "delete"
-  | "uploads"
-  | "create"
-  | "part"
-  | "complete"
-  | "abort";
+  "list" | "get" | "head" | "put" | "delete" | "uploads" | "create" | "part" | "complete" | "abort";
 
 export interface Call {
   readonly operation: Operation;

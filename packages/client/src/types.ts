@@ -262,13 +262,7 @@ export interface WatchOptions extends CallOptions {
  * - `closed`: this state is final, too.
  */
 export type SessionState =
-  | "connecting"
-  | "connected"
-  | "read-only"
-  | "suspended"
-  | "expired"
-  | "auth-failed"
-  | "closed";
+  "connecting" | "connected" | "read-only" | "suspended" | "expired" | "auth-failed" | "closed";
 
 /** What another process needs to resume the session. The password is a secret. */
 export interface SessionCredentials {

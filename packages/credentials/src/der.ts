@@ -47,7 +47,7 @@ export function readDer(bytes: Buffer, at = 0, depth = 0): DerNode {
   const node = readFlat(bytes, at);
   if ((node.tag & 0x20) === 0) return node;
   const children: DerNode[] = [];
-  for (let next = node.end - node.body.length; next < node.end; ) {
+  for (let next = node.end - node.body.length; next < node.end;) {
     const child = readDer(bytes, next, depth + 1);
     if (child.end > node.end) throw truncated();
     children.push(child);
@@ -77,7 +77,7 @@ export function readFlat(bytes: Buffer, at: number): DerNode {
 
 /** The values that follow each other, without their children. */
 export function* valuesIn(bytes: Buffer): Generator<DerNode> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const value = readFlat(bytes, at);
     yield value;
     at = value.end;

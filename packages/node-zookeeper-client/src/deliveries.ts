@@ -34,7 +34,7 @@ export class Deliveries {
   /** Delivers an event before the replies to the newest `unanswered` calls, and after all others. */
   insertEvent(action: () => void, unanswered: number): void {
     let before = this.tail;
-    for (let left = unanswered; left > 0 && before !== this.head && before !== this.lastEvent; ) {
+    for (let left = unanswered; left > 0 && before !== this.head && before !== this.lastEvent;) {
       if (before.action === undefined) left--;
       before = before.previous as Slot;
     }

@@ -217,7 +217,7 @@ async function onFakeClock(ms: number, work: () => Promise<unknown>): Promise<vo
   try {
     const failures: unknown[] = [];
     work().catch((error: unknown) => failures.push(error));
-    for (const endMs = nowMs + ms; nowMs < endMs; ) {
+    for (const endMs = nowMs + ms; nowMs < endMs;) {
       await setImmediate();
       nowMs += STEP_MS;
       await vi.advanceTimersByTimeAsync(STEP_MS);

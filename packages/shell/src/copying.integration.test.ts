@@ -130,7 +130,7 @@ describe("cp", () => {
       await heard.outputOf(`cp /from/queue ${source}`);
       await session.deleteRecursive("/from/queue");
       // Creation times have a resolution of one millisecond.
-      for (const copiedMs = Date.now(); Date.now() <= copiedMs; ) await session.exists("/");
+      for (const copiedMs = Date.now(); Date.now() <= copiedMs;) await session.exists("/");
       await session.create("/from/queue");
       for (const job of ["first", "second"]) await session.create("/from/queue/item-", job, { sequential: true });
       const dataOf = async (number: number) => `${(await session.get(`/from/queue/item-000000000${number}`)).data}`;

@@ -88,7 +88,7 @@ export async function* walk<T extends Walked>(
   const readAhead = () => {
     let before: Frame<T> | undefined;
     let at = head;
-    for (let count = 0; at !== undefined && count < AHEAD_MAX; ) {
+    for (let count = 0; at !== undefined && count < AHEAD_MAX;) {
       if ("names" in at) {
         at = expanded(at, skip);
         if (before === undefined) head = at;

@@ -77,7 +77,7 @@ describe("kill -9 under load", () => {
       expect(state.applied.index, where).toBeGreaterThanOrEqual(committed);
       const told = (key: string): number => Number(Buffer.from(state.get(0, Buffer.from(key)) ?? []).toString());
       expect([told("a"), told("b")], where).toEqual([state.applied.index, state.applied.index]);
-      for (let from = log.firstIndex; from <= log.last.index; ) {
+      for (let from = log.firstIndex; from <= log.last.index;) {
         from += (await log.read(from, { entriesMax: 10_000, bytesMax: 10_000_000 })).length;
       }
     }
@@ -134,7 +134,7 @@ describe("kill -9 during installations", () => {
         rows++;
       });
       expect([rows, [...told]], where).toEqual([200, [state.applied.index]]);
-      for (let from = log.firstIndex; from <= log.last.index; ) {
+      for (let from = log.firstIndex; from <= log.last.index;) {
         from += (await log.read(from, { entriesMax: 10_000, bytesMax: 10_000_000 })).length;
       }
       expect((await readdir(directory)).filter((name) => name.startsWith("state"))).toHaveLength(1);

@@ -48,7 +48,7 @@ export class MemoryFiles implements Files {
     this.#dead = true;
     for (const { inode, bytes, position } of this.#underWay) {
       const kept = chance();
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const end = Math.min(bytes.length, at + SECTOR - ((position + at) % SECTOR));
         if (chance() < kept) apply({ inode, bytes: bytes.subarray(at, end), position: position + at });
         at = end;

@@ -74,7 +74,7 @@ export class SmallDisk {
 
   /** Writes new rows until the engine refuses new data. */
   async fill(valueBytes: number): Promise<void> {
-    for (let number = 0; this.engine.space === "ok"; ) {
+    for (let number = 0; this.engine.space === "ok";) {
       const count = Math.ceil(200_000 / valueBytes);
       await this.write(Array.from({ length: count }, () => [keyOf(number++), Buffer.alloc(valueBytes, number)]));
     }

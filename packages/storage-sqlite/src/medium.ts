@@ -292,7 +292,7 @@ class Reader implements MediumReader {
     );
     const select = this.#scans[at];
     let next = from;
-    for (let left = limit; left > 0; ) {
+    for (let left = limit; left > 0;) {
       const rows = select.all(next, to, Math.min(left, SCAN_ROWS)) as Row[];
       for (const row of rows) {
         if (visit(row.key, values ? this.#checked(table, row).value : NOTHING) === false) return;

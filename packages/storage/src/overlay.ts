@@ -83,7 +83,7 @@ export class Overlay implements MediumReader {
 }
 
 function* rowsIn(table: Table, from: Uint8Array, to: Uint8Array): Generator<Row, undefined> {
-  for (let start: Uint8Array | undefined = from; start !== undefined; ) {
+  for (let start: Uint8Array | undefined = from; start !== undefined;) {
     const rows: Row[] = [];
     table.scan({ from: start, to, limit: ROWS_AT_ONCE }, (key, value) => void rows.push([key, value]));
     yield* rows;

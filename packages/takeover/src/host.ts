@@ -81,8 +81,7 @@ export interface Loaded {
 
 /** How a test connection to another Rookery server has ended. With `timeout`, the server listens but was silent. */
 export type Reach =
-  | { readonly outcome: "connected" }
-  | { readonly outcome: "absent" | "timeout" | "refused"; readonly why: string };
+  { readonly outcome: "connected" } | { readonly outcome: "absent" | "timeout" | "refused"; readonly why: string };
 
 /** Connections between Rookery servers with a member's TLS and SASL settings, and without a member. */
 export interface PeerProbe {

@@ -44,7 +44,7 @@ export class ByteSource {
    *   source.
    */
   async record<T>(read: (reader: JuteReader) => T, bytesMax: number): Promise<T> {
-    for (let wanted = 1; ; ) {
+    for (let wanted = 1; ;) {
       const reader = new JuteReader(this.#buffer.length >= wanted ? this.#buffer : await this.peek(wanted));
       try {
         const record = read(reader);

@@ -56,7 +56,7 @@ export async function* scanInSlices<T>(
   read: (key: Buffer, value: Buffer) => T,
   keys: { readonly from: Uint8Array; readonly to: Uint8Array } = { from: ZERO, to: END },
 ): AsyncGenerator<T, void> {
-  for (let from: Uint8Array | undefined = keys.from; from !== undefined; ) {
+  for (let from: Uint8Array | undefined = keys.from; from !== undefined;) {
     const rows: (readonly [Buffer, Buffer])[] = [];
     let bytes = 0;
     let untilMs = performance.now() + SLICE_MS;

@@ -20,7 +20,7 @@ export class ZkTree {
 
   find(path: string): ZkNode | undefined {
     let node: ZkNode | undefined = this.root;
-    for (let at = 1; node !== undefined && at < path.length; ) {
+    for (let at = 1; node !== undefined && at < path.length;) {
       const slash = path.indexOf("/", at);
       const end = slash < 0 ? path.length : slash;
       node = node.children?.get(path.slice(at, end));

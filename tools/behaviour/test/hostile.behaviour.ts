@@ -244,7 +244,7 @@ async function rudeClient(server: Server): Promise<Client> {
 /** The server's peak memory during `forMs`. Meanwhile another client's pings must be answered promptly. */
 async function highestMemory(server: Server, client: Client, forMs: number): Promise<number> {
   let most = 0;
-  for (const end = Date.now() + forMs; Date.now() < end; ) {
+  for (const end = Date.now() + forMs; Date.now() < end;) {
     await client.call(ping, 2000);
     most = Math.max(most, residentBytes(server.pid));
     await new Promise((later) => setTimeout(later, 25));

@@ -145,7 +145,7 @@ describe("effects", () => {
     await clients[0]?.ok(setData(root, "0"));
     await Promise.all(
       clients.map(async (client) => {
-        for (let done = 0; done < 25; ) {
+        for (let done = 0; done < 25;) {
           const { data, stat } = await client.ok(getData(root));
           if ((await client.err(setData(root, `${Number(data) + 1}`, stat.version))) === "OK") done += 1;
         }

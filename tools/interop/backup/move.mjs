@@ -68,7 +68,7 @@ if (mode === "write") {
   // Writes a line for each life of the data in which this client is served. Their epochs rise.
   const zk = await connect(server, options);
   let epoch = 0n;
-  for (let lives = 0; lives < 3; ) {
+  for (let lives = 0; lives < 3;) {
     try {
       await zk.exists("/");
       const now = zk.lastZxid >> 32n;

@@ -13,7 +13,7 @@ const OS_UNKNOWN = 255;
 export function reproducible(archive) {
   const tar = gunzipSync(archive);
   // Each file has a ustar header, with its name at offset 0 and its size in octal at 124.
-  for (let at = 0; at < tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at < tar.length && tar[at] !== 0;) {
     const size = Number.parseInt(tar.toString("latin1", at + 124, at + 136), 8);
     if (tar.toString("latin1", at, at + 100).startsWith("package/package.json\0"))
       sortDependencies(tar.subarray(at + BLOCK, at + BLOCK + size));

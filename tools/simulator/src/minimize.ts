@@ -25,7 +25,7 @@ export function minimize(plan: Plan, rule: string, runsMax = 1500, fails = break
     best = candidate;
     return true;
   };
-  for (let before = -1; before !== sizeOf(best) && runs < runsMax; ) {
+  for (let before = -1; before !== sizeOf(best) && runs < runsMax;) {
     before = sizeOf(best);
     for (const simplify of SIMPLER) {
       const candidate = simplify(best);
@@ -47,7 +47,7 @@ function breaks(rule: string): (plan: Plan) => boolean {
 /** ddmin: leaves out smaller and smaller pieces of the schedule. */
 function withoutFaults(best: () => Plan, attempt: (plan: Plan) => boolean): void {
   for (let size = Math.ceil(best().faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let from = 0; from < best().faults.length; ) {
+    for (let from = 0; from < best().faults.length;) {
       const { faults } = best();
       const rest = [...faults.slice(0, from), ...faults.slice(from + size)];
       if (!attempt({ ...best(), faults: rest })) from += size;

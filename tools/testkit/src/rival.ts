@@ -17,7 +17,7 @@ export async function untilDoneOrWaiting(done: Promise<unknown>, rival: Rival): 
   void done.then(() => {
     isDone = true;
   });
-  for (let quiet = 0; !isDone && quiet < 2; ) {
+  for (let quiet = 0; !isDone && quiet < 2;) {
     const sent = rival.stats.callsSent;
     await rival.sync();
     quiet = rival.stats.callsSent === sent + 1 ? quiet + 1 : 0;

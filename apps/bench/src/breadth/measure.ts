@@ -105,7 +105,7 @@ async function warmUp(side: Side, roundMs: number): Promise<number> {
   // The first call loads code and creates parents.
   await round(side, 1);
   let repeats = 1;
-  for (let long = 0; long < 2; ) {
+  for (let long = 0; long < 2;) {
     const { totalMs } = await round(side, repeats);
     // One repetition that takes many rounds' time is warm-up enough.
     if (repeats === 1 && totalMs > 5 * roundMs) return 1;

@@ -141,7 +141,7 @@ export class Relay {
 
   /** Resolves when `isOver`, and nothing is under way. */
   async #lockstep(pids: readonly number[], isOver: () => boolean): Promise<void> {
-    for (let sent = 0; ; ) {
+    for (let sent = 0; ;) {
       const wasOver = isOver();
       await this.#clientsIdle(pids);
       if (this.#counts.requests > sent) this.#counts.roundTrips += 1;
@@ -164,7 +164,7 @@ export class Relay {
   }
 
   async #clientsIdle(pids: readonly number[]): Promise<void> {
-    for (let seen = -1; seen !== this.#arrivals; ) {
+    for (let seen = -1; seen !== this.#arrivals;) {
       seen = this.#arrivals;
       await untilIdle(pids);
       for (let turn = 0; turn < IDLE_ITERATIONS; turn++) await nextIteration();

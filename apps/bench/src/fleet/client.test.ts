@@ -111,7 +111,7 @@ class World implements Environment {
   }
 
   pass(ms: number): void {
-    for (const end = this.#now + ms; this.#now < end; ) {
+    for (const end = this.#now + ms; this.#now < end;) {
       this.#now += 100;
       this.client.tick(this.#now);
     }

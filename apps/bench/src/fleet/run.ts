@@ -210,7 +210,7 @@ class Run {
 
   async #measureCost(feed: Feed, seconds: number): Promise<ReaderCost> {
     await this.#changeOnce(feed);
-    for (const lastTryAt = now() + COST_PATIENCE * this.#job.patienceMs; ; ) {
+    for (const lastTryAt = now() + COST_PATIENCE * this.#job.patienceMs; ;) {
       const before = { at: now(), threads: this.#usage.sample(), reads: this.#fleet.reads };
       while (now() < before.at + seconds * 1000) await this.#changeOnce(feed);
       const { processMs, busiestThreadMs, compilerShare } = cpuBetween(before.threads, this.#usage.sample());
@@ -251,7 +251,7 @@ function requestReport(quiet: Worker): Promise<QuietReport> {
 /** @param progress - Each change of its value restarts the timeout. */
 async function finishes(work: Promise<unknown>, timeoutMs: number, progress = () => 0n): Promise<boolean> {
   const done = work.then(() => true);
-  for (let seen = progress(), changedAt = now(); now() - changedAt < timeoutMs; ) {
+  for (let seen = progress(), changedAt = now(); now() - changedAt < timeoutMs;) {
     if (await Promise.race([done, sleep(PROGRESS_POLL_MS, false)])) return true;
     if (progress() !== seen) [seen, changedAt] = [progress(), now()];
   }

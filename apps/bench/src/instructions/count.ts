@@ -100,7 +100,7 @@ function withSteppedClock(program: Program, seed: number): Program {
 }
 
 async function modesOnceServing(servers: readonly Server[], lockstep: Lockstep): Promise<readonly string[]> {
-  for (const deadline = performance.now() + PATIENCE_MS; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + PATIENCE_MS; performance.now() < deadline;) {
     lockstep.tell(STEP);
     await lockstep.pass();
     const modes = await lockstep.drive(Promise.all(servers.map(({ port }) => modeOf(port, PATIENCE_MS))));

@@ -59,7 +59,7 @@ export async function measureFreeze({ address, process: server }: Server, path: 
     const count = calls.length;
     for (const endMs = performance.now() + ms; performance.now() < endMs; await sleep(TICK_MS)) {
       // The clock is read once, so that a starved process still gets to its replies.
-      for (const nowMs = performance.now(); nextDueMs() <= nowMs; ) calls.push(call(nextDueMs()));
+      for (const nowMs = performance.now(); nextDueMs() <= nowMs;) calls.push(call(nextDueMs()));
     }
     const { user, system } = process.cpuUsage(cpu);
     return (user + system) / 1000 / (calls.length - count);

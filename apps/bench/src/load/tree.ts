@@ -30,7 +30,7 @@ export async function fill(
   progress(`filling ${name} with ${count(nodes)} znodes`);
   await create(connection, 1, () => ROOT);
   await create(connection, parents, (i) => `${ROOT}/p${i}`);
-  for (let done = 0; done < nodes; ) {
+  for (let done = 0; done < nodes;) {
     const start = done;
     const many = Math.min(BATCH, nodes - start);
     await create(connection, many, (i) => pathOf(start + i), { size });

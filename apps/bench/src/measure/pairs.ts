@@ -79,7 +79,7 @@ export async function fromFreshStarts(starts: number, measure: () => Promise<rea
 /** One after the other. The results are in the order of the items. */
 export async function inRandomOrder<T, Result>(items: readonly T[], run: (item: T) => Promise<Result>) {
   const results: Result[] = [];
-  for (const left = [...items.keys()]; left.length > 0; ) {
+  for (const left = [...items.keys()]; left.length > 0;) {
     const [at = 0] = left.splice(Math.floor(Math.random() * left.length), 1);
     results[at] = await run(items[at] as T);
   }

@@ -78,7 +78,7 @@ export function useTree(): TreeView {
     if (branches.get(path) === undefined) return await load(path);
     const window = branches.windowOf(path, seen.current);
     let start: Start | undefined = window.start;
-    for (let left = Math.max(1, window.rows); start !== undefined && left > 0; ) {
+    for (let left = Math.max(1, window.rows); start !== undefined && left > 0;) {
       const from: Start = start;
       start = undefined;
       const error = await ask(path, from, left + SPARE_ROWS, (answer) => {

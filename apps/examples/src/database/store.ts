@@ -219,7 +219,7 @@ class Store {
     const next = `${this.path}.next`;
     const descriptor = openSync(next, "w");
     const data = Buffer.from(this.entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
-    for (let at = 0; at < data.length; ) at += writeSync(descriptor, data, at);
+    for (let at = 0; at < data.length;) at += writeSync(descriptor, data, at);
     fsyncSync(descriptor);
     closeSync(descriptor);
     this.file.close();

@@ -27,7 +27,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   await using client = await openClient(options);
   const mutex = new Mutex(client, PATH, { id: name });
   let { stallMs } = options;
-  for (let written = 0; written < invoices; ) {
+  for (let written = 0; written < invoices;) {
     const working = mutex.withLock(
       async (lease) => {
         out(`${name} has the lock, token ${lease.token}.`);

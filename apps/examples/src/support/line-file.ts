@@ -27,7 +27,7 @@ export class LineFile implements Disposable {
   append(...lines: readonly string[]): void {
     const data = Buffer.from(lines.map((line) => `${line}\n`).join(""));
     try {
-      for (let at = 0; at < data.length; ) at += writeSync(this.descriptor, data, at);
+      for (let at = 0; at < data.length;) at += writeSync(this.descriptor, data, at);
       fsyncSync(this.descriptor);
     } catch (error) {
       ftruncateSync(this.descriptor, this.end);

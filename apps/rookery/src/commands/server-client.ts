@@ -135,7 +135,7 @@ export function reasonOf(error: unknown): string {
 
 /** Rejects when the server has stopped answering. A command such as `compact` has no deadline of its own. */
 async function rejectWhenSilent(probe: (signal: AbortSignal) => Promise<unknown>, signal: AbortSignal): Promise<never> {
-  for (let misses = 0; misses < MISSES_MAX; ) {
+  for (let misses = 0; misses < MISSES_MAX;) {
     await sleep(misses === 0 ? ANSWER_MS : 0, undefined, { signal });
     misses = await probe(signal).then(
       () => 0,

@@ -13,14 +13,7 @@ export type ProcessState = "running" | "paused" | "stopped";
  * not answer.
  */
 export type Role =
-  | "leader"
-  | "follower"
-  | "observer"
-  | "standalone"
-  | "read-only"
-  | "looking"
-  | "starting"
-  | "not answering";
+  "leader" | "follower" | "observer" | "standalone" | "read-only" | "looking" | "starting" | "not answering";
 
 /** The answer to `srvr`. */
 export interface Status {

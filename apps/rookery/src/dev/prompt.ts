@@ -5,9 +5,7 @@ import type { LocalServer, ProcessExit, ProcessState, Role, Status } from "./loc
 export type Action = "kill" | "start" | "pause";
 
 export type Command =
-  | { readonly type: Action; readonly sid: number }
-  | { readonly type: "table" }
-  | { readonly type: "quit" };
+  { readonly type: Action; readonly sid: number } | { readonly type: "table" } | { readonly type: "quit" };
 
 const COMMANDS: Readonly<Record<string, Action>> = { k: "kill", s: "start", p: "pause" };
 

@@ -60,7 +60,7 @@ class Sums {
   /** By path, so that a subtree comes before those within it. */
   *all(): Generator<Weight, void> {
     this.#flush();
-    for (const parts = this.#sorter.sorted(); parts.top !== undefined; ) {
+    for (const parts = this.#sorter.sorted(); parts.top !== undefined;) {
       const { key } = parts.top;
       const weight = { path: Buffer.from(key, "latin1").toString(), znodes: 0, bytes: 0 };
       for (; parts.top?.key === key; parts.advance()) {

@@ -179,7 +179,7 @@ async function* entriesIn(directory: string): AsyncGenerator<LogEntry, void> {
   const engine = await readStopped(directory);
   try {
     const { log } = engine;
-    for (let next = log.firstIndex; next <= log.last.index; ) {
+    for (let next = log.firstIndex; next <= log.last.index;) {
       const entries = await log.read(next, { entriesMax: 1024, bytesMax: 4 << 20 });
       yield* entries;
       next += entries.length;

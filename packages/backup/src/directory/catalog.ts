@@ -404,7 +404,7 @@ export class History {
     let to = full.from;
     let untilMs = hasTail(full) ? 0 : full.untilMs;
     let open: Backup[] = [];
-    for (let next = 0; ; ) {
+    for (let next = 0; ;) {
       for (; next < increments.length && (increments[next] as Backup).from.index <= to.index; next++) {
         if ((increments[next] as Backup).to.index >= to.index) open.push(increments[next] as Backup);
       }

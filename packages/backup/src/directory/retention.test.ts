@@ -31,7 +31,7 @@ it.each([1, 2, 3, 4, 5, 6])(
     const ensemble = await Ensemble.found(disks, BEGIN);
     const directory = new BackupDirectory(memoryStore(new Map()));
     await ensemble.write("/orders", "first", BEGIN);
-    for (let nowMs = BEGIN; nowMs < BEGIN + 14 * DAY; ) {
+    for (let nowMs = BEGIN; nowMs < BEGIN + 14 * DAY;) {
       await backUp(directory, ensemble.sourceAt(below(servers), nowMs), { keepMs: KEEP_MS, nowMs });
       // Full backups from other schedules must not shorten the span.
       while (below(3) === 0) await backUp(directory, ensemble.sourceAt(below(servers), ++nowMs));

@@ -116,7 +116,7 @@ async function fill(
   let length = 0;
   let checksum = 0;
   for await (const chunk of signal === undefined ? bytes : untilAborted(bytes, signal)) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const { bytesWritten } = await file.write(chunk, at, chunk.length - at, length + at);
       at += bytesWritten;
     }
@@ -129,7 +129,7 @@ async function fill(
   const buffer = Buffer.allocUnsafe(READ_BYTES);
   let readBack = 0;
   let found = 0;
-  for (let signedAt = began; ; ) {
+  for (let signedAt = began; ;) {
     signal?.throwIfAborted();
     const { bytesRead } = await file.read(buffer, 0, buffer.length, readBack);
     if (bytesRead === 0) break;

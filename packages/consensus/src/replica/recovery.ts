@@ -49,7 +49,7 @@ export async function recover(storage: ReplicaStorage, clock: ReplicaClock): Pro
   const history = storedHistory(storage);
   const epochs = [...history.epochs];
   const configurations = history.configuration === undefined ? [] : [history.configuration];
-  for (let from = state.applied.index + 1; from <= log.last.index; ) {
+  for (let from = state.applied.index + 1; from <= log.last.index;) {
     const entries = await log.read(from, READ_LIMIT);
     epochs.push(...entries.filter(({ kind }) => kind === ENTRY.epochStart).map(rowOf));
     configurations.push(...entries.filter(setsMembers));

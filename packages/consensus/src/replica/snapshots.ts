@@ -20,7 +20,7 @@ const ABOVE_ALL_KEYS = new Uint8Array(KEY_BYTES_MAX + 1).fill(0xff);
 export function* partsOf(snapshot: ReplicaSnapshot, transfer: number): Generator<SnapshotPart, void, undefined> {
   let part = 0;
   for (let table = 0; table <= CONSENSUS_TABLE; table++) {
-    for (let from: Uint8Array | undefined = FIRST_KEY; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = FIRST_KEY; from !== undefined;) {
       const { rows, next } = readRows(snapshot, table, from);
       from = next;
       const isLast = table === CONSENSUS_TABLE && next === undefined;

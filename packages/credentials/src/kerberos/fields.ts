@@ -15,7 +15,7 @@ export function readDer(bytes: Buffer, at = 0): Der {
 
 export function itemsOf({ body }: Der): readonly Der[] {
   const items: Der[] = [];
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const item = readDer(body, at);
     items.push(item);
     at += item.raw.length;

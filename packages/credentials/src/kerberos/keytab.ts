@@ -16,7 +16,7 @@ export interface KeytabEntry extends KerberosKey {
 export function parseKeytab(bytes: Buffer): readonly KeytabEntry[] {
   if (bytes.length < 2 || bytes.readUInt16BE(0) !== 0x0502) throw new Error("is not a keytab of version 2");
   const entries: KeytabEntry[] = [];
-  for (let at = 2; at + 4 <= bytes.length; ) {
+  for (let at = 2; at + 4 <= bytes.length;) {
     const size = bytes.readInt32BE(at);
     at += 4;
     const end = at + Math.abs(size);

@@ -6,7 +6,7 @@ export function configuredPath(conf: Krb5Conf, from: string, to: string): readon
   if (!conf.has(`capaths ${from} ${to}`)) return undefined;
   const path: string[] = [];
   // As in the JDK, the first realm of a path may have an entry of its own.
-  for (let head: string | undefined = to; head !== undefined; ) {
+  for (let head: string | undefined = to; head !== undefined;) {
     const listed: readonly string[] = conf.get(`capaths ${from} ${head}`)?.flatMap((line) => line.split(/\s+/)) ?? [];
     const added = listed.filter((realm) => ![".", from, to, ...path].includes(realm));
     path.unshift(...added);

@@ -83,7 +83,7 @@ export async function pkcs12Key(
   const diversifier = Buffer.alloc(block, purpose);
   const parts: Buffer[] = [];
   const rounds = bounded(iterations);
-  for (let have = 0; have < bytes; ) {
+  for (let have = 0; have < bytes;) {
     let part = digestOf(hash, Buffer.concat([diversifier, input]), "buffer");
     for (let round = 1; round < rounds; round++) {
       part = digestOf(hash, part, "buffer");

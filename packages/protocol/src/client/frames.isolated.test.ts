@@ -18,7 +18,7 @@ describe("FrameSplitter", () => {
             frames.push(buffer.toString("hex", start, end));
             return goesOn.next().value;
           };
-          for (let at = 0; at < stream.length; ) {
+          for (let at = 0; at < stream.length;) {
             const size = cuts.next().value;
             // This copy is wiped afterwards, since the splitter must not rely on memory that belongs to its caller.
             const chunk = Buffer.from(stream.subarray(at, at + size));

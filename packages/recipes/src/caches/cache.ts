@@ -63,9 +63,7 @@ export type NodeChange =
  *   the differences.
  */
 export type CacheChange =
-  | NodeChange
-  | { readonly type: "initialized" }
-  | { readonly type: "resynchronized"; readonly reason: ResyncReason };
+  NodeChange | { readonly type: "initialized" } | { readonly type: "resynchronized"; readonly reason: ResyncReason };
 
 /**
  * The reason of a watch's gap, or `overflow`: more than `nodesMax` znodes changed at a time; or `refused`: a znode that

@@ -156,7 +156,7 @@ export class SharedValue<T> implements AsyncDisposable {
     const bell = new Bell();
     this.listeners.add(bell.ring);
     try {
-      for (let last: Stat | undefined; this.state !== "closed"; ) {
+      for (let last: Stat | undefined; this.state !== "closed";) {
         bell.reset();
         const { current } = this;
         if (this.seen?.stat.mzxid !== last?.mzxid && signal?.aborted !== true) {

@@ -145,7 +145,7 @@ export async function withLease<L extends Lease, T>(
   let lease: L;
   // For `retry`, only the work's own writes count.
   const release = () => asOneCall(() => lease.release(), "none");
-  for (let left = options; ; ) {
+  for (let left = options; ;) {
     lease = await asOneCall(() => acquire(left), "none");
     // Other holders may have worked since the grant. So nothing is awaited between this check and `act`.
     const leftMs = Math.ceil(endMs - performance.now());

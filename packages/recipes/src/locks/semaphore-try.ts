@@ -73,7 +73,7 @@ export function superviseTry(
 }
 
 async function poll({ tries, bell, ended }: Loop, read: (signal: AbortSignal) => Promise<Capacity>): Promise<never> {
-  for (let last: Capacity | undefined; ; ) {
+  for (let last: Capacity | undefined; ;) {
     const isTimed = !bell.hasRung;
     bell.reset();
     // A try that begins while the read is in flight must not be judged by its reply.

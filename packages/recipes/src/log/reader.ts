@@ -23,7 +23,7 @@ export class EntryReader<T> {
   }
 
   async readFrom(from: LogStart, most: number, head: Head, signal: AbortSignal): Promise<LogEntry<T>[]> {
-    for (let current = head; ; ) {
+    for (let current = head; ;) {
       const start = from === "first" ? current.first : from === "next" ? current.next : from;
       const end = Math.min(start + most, current.next);
       const entries = start < current.first ? undefined : await this.readEntries(start, end, current, signal);

@@ -25,8 +25,7 @@ export interface Member {
 
 /** `resynchronized`: changes may have been missed. The differences were reported before this one. */
 export type GroupChange =
-  | { readonly type: "joined" | "left" | "changed"; readonly member: Member }
-  | { readonly type: "resynchronized" };
+  { readonly type: "joined" | "left" | "changed"; readonly member: Member } | { readonly type: "resynchronized" };
 
 const MEMBER_RULES: OptionRules<GroupMemberOptions> = { data: rules.bytes };
 

@@ -357,7 +357,7 @@ export class SetPartitioner implements AsyncDisposable {
   private async followLocks(): Promise<never> {
     const { claims, changed, recovery } = this;
     const { signal } = this.closing;
-    for (let retryMs = 0; ; ) {
+    for (let retryMs = 0; ;) {
       signal.throwIfAborted();
       changed.reset();
       try {

@@ -149,7 +149,7 @@ async function nameOfId(store: QueueStore, jobId: string): Promise<string | unde
 }
 
 async function* allNames(store: QueueStore, directory: string): AsyncGenerator<string> {
-  for (let after = ""; ; ) {
+  for (let after = ""; ;) {
     const names = await store.names(directory, after, SEARCH_PAGE);
     yield* names;
     if (names.length < SEARCH_PAGE) return;

@@ -155,7 +155,7 @@ function int32(value: number): Buffer {
 function unframeAll(data: Buffer): Buffer[] {
   const payloads: Buffer[] = [];
   if (data.length < 5 || data.readInt32BE() !== VERSION) throw notAFrame("it does not begin with version 1.1");
-  for (let at = 4; ; ) {
+  for (let at = 4; ;) {
     const code = data[at];
     if (code === END) return payloads;
     if (code !== ITEM || at + 5 > data.length) throw notAFrame(`byte ${at} begins no item`);

@@ -166,7 +166,7 @@ export class Taker<T> {
     const { flag } = this;
     let hasLost = false;
     if (flag.isPaused) return { item: undefined, hasLost, refusals };
-    for (let misses = 0; ; ) {
+    for (let misses = 0; ;) {
       // mutation: take-relists
       if (misses > 0 && misses > (await missesMax)) return { item: undefined, hasLost: true, refusals };
       const next = this.next();

@@ -190,7 +190,7 @@ export class Ticket implements OwnTicket, Standing {
     const { signal } = this;
     try {
       if (this.wasAlone !== undefined && (await this.takeFastPath())) return "first";
-      for (let deleted: string | undefined; ; ) {
+      for (let deleted: string | undefined; ;) {
         const ahead = this.tracker.ownBlocker(this);
         const [position] = await Promise.all([ahead === undefined ? this.position(deleted) : undefined, this.watching]);
         if (signal.aborted) return "over";

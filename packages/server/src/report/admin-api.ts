@@ -139,11 +139,7 @@ export interface ConfigurationFacts {
  * without TLS.
  */
 export type AdminEvent =
-  | "snapshotErrors"
-  | "snapshotsLimited"
-  | "restoreErrors"
-  | "restoresLimited"
-  | "insecureConnections";
+  "snapshotErrors" | "snapshotsLimited" | "restoreErrors" | "restoresLimited" | "insecureConnections";
 
 /** Which ensemble a server belongs to, and the one-time permit to bootstrap one. */
 export interface ClusterApi {

@@ -33,8 +33,7 @@ export interface Findings extends Omit<Behind, "records"> {
 }
 
 export type End =
-  | { readonly is: "closed" | "intact" | "torn" | "continued" }
-  | { readonly is: "corrupt"; readonly why: string };
+  { readonly is: "closed" | "intact" | "torn" | "continued" } | { readonly is: "corrupt"; readonly why: string };
 
 /**
  * The first row that fits decides. A bad record is a torn write only if nothing proves that it was once intact.
@@ -68,7 +67,7 @@ export function endOf({ bad, proven, last, applied, witness, bytes, hasTornHeade
 export function continuation(last: LogPosition, generation: number, records: readonly Record[]): Record[] {
   const byIndex = new Map(records.map((record) => [record.entry.index, record]));
   const found: Record[] = [];
-  for (let at = last; ; ) {
+  for (let at = last; ;) {
     const next = byIndex.get(at.index + 1);
     if (next === undefined || !continues(at, generation, next)) return found;
     found.push(next);

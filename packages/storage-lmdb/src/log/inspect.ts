@@ -41,7 +41,7 @@ export async function* readStoredLog(directory: string): AsyncGenerator<LogEntry
 async function* entriesOf(files: Files, segment: Segment): AsyncGenerator<LogEntry, Stop> {
   const file = await files.open(segment.path, "existing");
   try {
-    for (let start = markFor(segment, 0); ; ) {
+    for (let start = markFor(segment, 0); ;) {
       const entries: LogEntry[] = [];
       const stop = await walk(
         file,

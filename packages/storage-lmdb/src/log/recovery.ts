@@ -604,7 +604,7 @@ export interface Pace {
 export async function createZeroed(files: Files, path: string, size: number, pace?: Pace): Promise<File> {
   const file = await files.open(path, "create");
   try {
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const wanted = Math.ceil((pace?.wantedBytes() ?? size) / CHUNK_BYTES_MIN) * CHUNK_BYTES_MIN;
       const chunk = ZERO_CHUNK.subarray(0, Math.min(Math.max(wanted, CHUNK_BYTES_MIN), size - at));
       await file.write(chunk, at);

@@ -105,14 +105,14 @@ function* walking(
   const { salt, generation } = segment.header;
   let { offset, previous: last } = start;
   const stop = (why: Stop["why"]): Stop => ({ why, offset, last });
-  for (let wantedBytes = CHUNK_BYTES; ; ) {
+  for (let wantedBytes = CHUNK_BYTES; ;) {
     // Each chunk needs its own buffer, since payloads become views of it.
     const into = Buffer.allocUnsafeSlow(Math.max(0, Math.min(wantedBytes, segment.size - offset)));
     const chunk = into.subarray(0, yield { into, offset });
     // A short read means that the file ends here. Use that as its size, or the walk would ask for the same bytes
     // forever.
     const size = chunk.length < into.length ? offset + chunk.length : segment.size;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       if (last.index >= lastIndex) return stop("reached");
       const record = decodeRecord(chunk, at, salt, size);
       if (record === "end" || record === "bad") return stop(record);

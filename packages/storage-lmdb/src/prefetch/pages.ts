@@ -74,7 +74,7 @@ export function depthIn(tree: Buffer): number {
 export function childIndexOf(branch: Buffer, key: Uint8Array): number {
   // The first key of a branch is not stored.
   let first = 0;
-  for (let end = countOf(branch, BRANCH); end - first > 1; ) {
+  for (let end = countOf(branch, BRANCH); end - first > 1;) {
     const middle = (first + end) >> 1;
     const at = offsetOf(branch, middle) + 8;
     if (compareBytes(branch, at, at + branch.readUInt16LE(at - 2), key, 0, key.length) <= 0) first = middle;

@@ -24,7 +24,7 @@ describe("a prefetch", () => {
     await using file = await open(join(directory, "state", "data.mdb"));
     const reads = vi.spyOn(Object.getPrototypeOf(file), "read");
     const to = Buffer.from(keyOf(end));
-    for (let from: Uint8Array | undefined = Buffer.from(keyOf(first)); from !== undefined; )
+    for (let from: Uint8Array | undefined = Buffer.from(keyOf(first)); from !== undefined;)
       from = await disk.engine.state.prefetch?.(0, { from, to }, { withValues: true });
     // Reads share their buffers, so the bytes come from the file.
     const whole = await file.readFile();

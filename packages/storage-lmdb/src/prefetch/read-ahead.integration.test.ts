@@ -71,7 +71,7 @@ async function sliced(
   between = (_: number) => {},
 ) {
   const rows: string[] = [];
-  for (let from: Uint8Array | undefined = range.from; from !== undefined; ) {
+  for (let from: Uint8Array | undefined = range.from; from !== undefined;) {
     const slice: KeyRange = { from, to: range.to, limit: 20 };
     from = undefined;
     readAhead.scan(source, 0, slice, values, (key, value) => {

@@ -39,7 +39,7 @@ export class Gaps {
   /** Like `rows.scan`. A jump counts as one skipped row. */
   scan(rows: MediumReader, table: number, range: KeyRange, values: boolean, visit: Visit): void {
     let left = range.limit ?? Number.POSITIVE_INFINITY;
-    for (let from: Uint8Array | undefined = range.from; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = range.from; from !== undefined;) {
       /** The present stretch of skipped rows, and the first gap that ends behind its beginning. */
       let first: Uint8Array | undefined = from;
       let last: Uint8Array | undefined;

@@ -50,7 +50,7 @@ function rowsInSteps(reader: StateReader, table: number, budget: number): string
     scan.apply(this, asked);
   });
   const rows: string[] = [];
-  for (let from: Uint8Array | undefined = LEAST; from !== undefined; ) {
+  for (let from: Uint8Array | undefined = LEAST; from !== undefined;) {
     let left = budget;
     const examine = (key: Uint8Array): boolean => {
       if (--left === 0) from = Buffer.concat([key, LEAST]);

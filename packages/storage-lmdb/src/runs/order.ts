@@ -27,7 +27,7 @@ export function compareWords(a: DataView, at: number, end: number, b: DataView, 
 /** The first of `count` indexes at which `test` holds, or `count`. It must hold for all later indexes. */
 export function firstIndexWhere(count: number, test: (index: number) => boolean): number {
   let low = 0;
-  for (let high = count; low < high; ) {
+  for (let high = count; low < high;) {
     const middle = (low + high) >>> 1;
     if (test(middle)) high = middle;
     else low = middle + 1;

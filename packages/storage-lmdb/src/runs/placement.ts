@@ -37,7 +37,7 @@ export async function split(changes: readonly StateChange[], base: Placing): Pro
   const inRun: StateChange[] = [];
   const slices = new Slices();
   let leaves = 0;
-  for (let from = 0; from < changes.length; ) {
+  for (let from = 0; from < changes.length;) {
     const { table, key } = changes[from] as StateChange;
     const leaf = await base.leafOf(table, key);
     let end = from + 1;

@@ -82,7 +82,7 @@ export class RunIndex {
   /** The first row at or behind a key; {@link count} if there is none. */
   seek(table: number, key: Uint8Array): number {
     let low = 0;
-    for (let high = this.count; low < high; ) {
+    for (let high = this.count; low < high;) {
       const middle = (low + high) >>> 1;
       if (this.compare(middle, table, key) < 0) low = middle + 1;
       else high = middle;

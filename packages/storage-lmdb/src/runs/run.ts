@@ -157,7 +157,7 @@ export function newestRowOf(
   key: Uint8Array,
 ): { run: Run; row: number } | undefined {
   const hash = hashOf(table, key);
-  for (let last = runs.length - 1; last >= 0; ) {
+  for (let last = runs.length - 1; last >= 0;) {
     const { filter, number } = (runs[last] as Run).filterBit as FilterBit;
     // The filter may also know runs that are newer than the list, or that the list has dropped.
     const first = last - number;

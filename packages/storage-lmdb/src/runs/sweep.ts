@@ -72,7 +72,7 @@ export class Sweep {
 
   /** Sweeps what a commit owes before it adds `rows` to the runs. The caller must hold the lock. */
   async catchUp(rows: number): Promise<void> {
-    for (let swept = 0; swept < rows * rowsOwedPerRow(this.debt); ) {
+    for (let swept = 0; swept < rows * rowsOwedPerRow(this.debt);) {
       const passed = await this.#step();
       if (passed === undefined) return;
       swept += passed;

@@ -133,7 +133,7 @@ function checkLeaves(walk: Walk): void {
   const pages = Float64Array.from(walk.leaves).sort();
   const perBlock = BLOCK_BYTES / pageBytes;
   const block = Buffer.allocUnsafe(BLOCK_BYTES);
-  for (let at = 0; at < pages.length; ) {
+  for (let at = 0; at < pages.length;) {
     const first = pages[at] as number;
     let end = at + 1;
     while (end < pages.length && (pages[end] as number) < first + perBlock) end++;

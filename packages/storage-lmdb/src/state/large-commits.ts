@@ -182,7 +182,7 @@ function encode(part: readonly StoredChange[]): Buffer {
 }
 
 function* decode(part: Buffer): Generator<StoredChange, void> {
-  for (let at = 0; at < part.length; ) {
+  for (let at = 0; at < part.length;) {
     const table = part[at] as number;
     const keyEnd = at + HEADER_BYTES + part.readUInt16LE(at + 1);
     const length = part.readUInt32LE(at + 3);

@@ -26,7 +26,7 @@ export class Scrubber {
   /** Throws as a read does when a record is corrupt. */
   *steps(): Generator<void, void> {
     for (let table = 0; table < this.#tables; table++) {
-      for (let from: Uint8Array | undefined = LEAST; from !== undefined; ) {
+      for (let from: Uint8Array | undefined = LEAST; from !== undefined;) {
         const to: Uint8Array | undefined = this.#next?.to;
         let last: Uint8Array | undefined;
         let count = 0;

@@ -142,7 +142,7 @@ async function* transactionsAfter(
   // ZooKeeper truncates a log after the first record at or above a zxid. Without a record at the snapshot's own zxid,
   // it could not remove the next one.
   yield { session: 0n, cxid: 0, zxid: zxidOf(position), timeMs: 0n, type: FAILED, body: Buffer.alloc(4) };
-  for (let next = position.index + 1; next <= log.last.index; ) {
+  for (let next = position.index + 1; next <= log.last.index;) {
     const entries = await log.read(next, READ);
     next += entries.length;
     for (const entry of entries) {

@@ -59,7 +59,7 @@ function hasServedLast(side: Side, { record }: AgentState, command: string | und
  * its client port before it loads its data. Until another server accepts them, all clients would end up waiting there.
  */
 export function* awaitEarlyServers(agent: AgentState, limitMs: number): Task<void> {
-  for (const endMs = agent.nowMs + limitMs; agent.nowMs < endMs && !agent.isStopping; ) {
+  for (const endMs = agent.nowMs + limitMs; agent.nowMs < endMs && !agent.isStopping;) {
     if ((yield* sideWithQuorum(agent)) === "ZooKeeper") return yield* agent.pause(RECONNECT_MS);
     yield* agent.pause(POLL_MS);
   }
@@ -75,7 +75,7 @@ export function* confirmRollback(agent: AgentState, loadMs: number): Task<void> 
   const isByHand = !(yield* agent.canStartZooKeeper());
   const limitMs = isByHand ? MANUAL_START_MS : deadlineOn("ZooKeeper", agent, agent.record.doneWith) + loadMs;
   let cause: string | undefined;
-  for (const beganMs = agent.nowMs; ; ) {
+  for (const beganMs = agent.nowMs; ;) {
     const side = yield* sideWithQuorum(agent);
     const waitedMs = agent.nowMs - beganMs;
     // mutation: turn-back-when-outvoted

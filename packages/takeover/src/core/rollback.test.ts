@@ -6,7 +6,7 @@ import { abandon } from "./rollback.ts";
 it("an aborted rollback leaves no ZooKeeper at the barrier, although a supervisor restarts it", () => {
   const zooKeeper = { isRunning: true, isBlocked: false };
   const task = abandon({} as AgentState);
-  for (let next = task.next(); next.done !== true; ) {
+  for (let next = task.next(); next.done !== true;) {
     const { name } = next.value;
     if (name === "block") zooKeeper.isBlocked = true;
     // The supervisor's start succeeds until the fence is closed.

@@ -53,7 +53,7 @@ export function* loadEarly(agent: AgentState, cancellation = NEVER): Task<void> 
   if (isOwnStart) yield* perform("startZooKeeper", agent.record.launch, false);
   const beganMs = agent.nowMs;
   let hasRun = false;
-  for (const load = new LoadWatch(agent); !(yield* perform("awaitBarrier", 1000)); ) {
+  for (const load = new LoadWatch(agent); !(yield* perform("awaitBarrier", 1000));) {
     if (cancellation.isCancelled) throw interruption();
     const failure = isOwnStart ? yield* perform("startFailure") : undefined;
     if (failure !== undefined) throw refusal(`ZooKeeper did not start: ${failure}.`);

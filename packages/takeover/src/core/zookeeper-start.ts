@@ -81,7 +81,7 @@ function* startOnce(agent: AgentState): Task<string | undefined> {
   else yield* startZooKeeper(agent);
   const beganMs = agent.nowMs;
   const load = new LoadWatch(agent);
-  for (let hasRun = false; ; ) {
+  for (let hasRun = false; ;) {
     const failure = isOwnStart ? yield* perform("startFailure") : undefined;
     if (failure !== undefined) return failure;
     if (yield* perform("isZooKeeperUp")) return undefined;

@@ -130,7 +130,7 @@ class Observer {
   async run(): Promise<number> {
     const { signal } = this.#over;
     try {
-      for (let pauseMs = 0, epoch = 0; ; ) {
+      for (let pauseMs = 0, epoch = 0; ;) {
         await this.#life;
         await sleep(pauseMs, undefined, { signal });
         const leader = await this.#find();

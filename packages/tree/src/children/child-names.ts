@@ -12,6 +12,6 @@ export function* namesOf(tree: Tree, path: string): Generator<undefined, Iterabl
 
 function* decoded(pieces: readonly Buffer[]): Iterable<string> {
   for (const piece of pieces) {
-    for (const input = new JuteReader(piece); input.remaining > 0; ) yield input.text();
+    for (const input = new JuteReader(piece); input.remaining > 0;) yield input.text();
   }
 }

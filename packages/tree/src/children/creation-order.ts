@@ -240,7 +240,7 @@ function bytesOf(name: string): number {
 /** How many of the children were created before `czxid`. */
 function countBelow(sorted: readonly Child[], czxid: bigint): number {
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((sorted[middle] as Child).czxid < czxid) low = middle + 1;
     else high = middle;

@@ -28,7 +28,7 @@ describe.each([0, 100])("getChildrenPaginated, with %i names held in memory,", (
       const member = await withChildren(childrenHeldMax);
       const reader = new Listener();
       const pages: string[] = [];
-      for (let request = { ...FIRST, maxReturned }; request.minCzxid !== -1n; ) {
+      for (let request = { ...FIRST, maxReturned }; request.minCzxid !== -1n;) {
         expect(member.tree.watches.count).toBe(0);
         const page = getChildrenPaginatedResponse.decode(ask(member, request, reader).body);
         pages.push(page.children.join(""));
@@ -79,7 +79,7 @@ describe("getChildrenPaginated over many children", () => {
   }
 
   function* pagesOf(member: Member, maxReturned: number): Iterable<readonly string[]> {
-    for (let request = { ...FIRST, maxReturned, watch: false }; request.minCzxid !== -1n; ) {
+    for (let request = { ...FIRST, maxReturned, watch: false }; request.minCzxid !== -1n;) {
       const page = getChildrenPaginatedResponse.decode(ask(member, request).body);
       yield page.children as string[];
       request = { ...request, minCzxid: page.nextPageCzxid, czxidOffset: page.nextPageCzxidOffset };

@@ -120,7 +120,7 @@ export class Listing {
   *reading(scanner: Scanner): Generator<undefined, void> {
     yield* this.notingEarlier();
     const { from, to } = childRange(this.id);
-    for (let next: Uint8Array | undefined = from; next !== undefined; ) next = yield* this.readChunk(scanner, next, to);
+    for (let next: Uint8Array | undefined = from; next !== undefined;) next = yield* this.readChunk(scanner, next, to);
     yield;
     if (this.fresh.length > this.namesPerStep) yield* this.removingChanged();
   }

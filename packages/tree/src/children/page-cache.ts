@@ -41,7 +41,7 @@ export class PageCache {
     const names: Buffer[] = [];
     let count = 0;
     let bytesLeft = bytesMax;
-    for (let from = pageOrder(after); from !== END; ) {
+    for (let from = pageOrder(after); from !== END;) {
       const segment = segments[countWhile(segments.length, (at) => (segments[at] as Segment).from <= from) - 1];
       if (segment === undefined || segment.to <= from) return undefined;
       this.kept.touch(segment);
@@ -119,7 +119,7 @@ function orderAt({ names, offsets }: Segment, at: number): string {
 /** A binary search: how many of the first `length` positions pass, if those that pass come first. */
 function countWhile(length: number, passes: (at: number) => boolean): number {
   let low = 0;
-  for (let high = length; low < high; ) {
+  for (let high = length; low < high;) {
     const middle = (low + high) >>> 1;
     if (passes(middle)) low = middle + 1;
     else high = middle;

@@ -13,7 +13,7 @@ function pagesOf(member: Member, path: string, limit: number): string[][] {
   const node = member.tree.find(path);
   if (node === undefined) throw new Error(`no ${path}`);
   const pages: string[][] = [];
-  for (let start: PageStart = { from: "" }; ; ) {
+  for (let start: PageStart = { from: "" }; ;) {
     const page: string[] = [...member.tree.pageOf(node, start, limit)];
     if (page.length === 0) return pages;
     pages.push(page);

@@ -90,7 +90,7 @@ export function* answerInTurns(
   reader: Reader,
   config: AuthConfig & MultiReadLimits,
 ): Generator<undefined, LongAnswer> {
-  for (let mayWait = true, record = frame; ; ) {
+  for (let mayWait = true, record = frame; ;) {
     const out = new JuteWriter();
     if (opcode === OpCode.multiRead) {
       const asked = yield* decoding(pathsIn(new JuteReader(frame), tree.step));

@@ -75,7 +75,7 @@ function* scanningSubtrees<T>(
 function storedIdOf(state: StateReader, path: string): number | undefined {
   const root = state.get(TABLE.node, nodeKey(0, "").key);
   let id = root === undefined ? undefined : idIn(root);
-  for (let start = 1; id !== undefined && start < path.length; ) {
+  for (let start = 1; id !== undefined && start < path.length;) {
     const slash = path.indexOf("/", start);
     const end = slash < 0 ? path.length : slash;
     const value = state.get(TABLE.node, nodeKey(id, path.slice(start, end)).key);

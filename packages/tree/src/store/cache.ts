@@ -160,7 +160,7 @@ export class ZnodeCache {
     const above = this.held(path.slice(0, last));
     let parent = above ?? this.root;
     if (!parent.exists) return undefined;
-    for (let start = above === undefined ? 1 : last + 1; ; ) {
+    for (let start = above === undefined ? 1 : last + 1; ;) {
       const slash = path.indexOf("/", start);
       const prefix = slash < 0 ? path : path.slice(0, slash);
       const node = this.held(prefix);
@@ -238,7 +238,7 @@ export class ZnodeCache {
       if (length > shared.length) shared = copyOf(path.slice(0, 2 * length));
       return shared.slice(0, length);
     };
-    for (let start = 1; ; ) {
+    for (let start = 1; ;) {
       const slash = path.indexOf("/", start);
       // An empty component. "//name" and "/name" are not the same path.
       if (slash === start) return undefined;

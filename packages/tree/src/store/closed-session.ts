@@ -67,7 +67,7 @@ export class ClosedSession {
   /** Adds the removals of their rows to a commit, one chunk per step. The store may lack some of these rows. */
   *removing(changes: StateChange[]): Generator<undefined, void> {
     for (const { bytes, end } of this.chunks) {
-      for (let at = 0; at < end; ) {
+      for (let at = 0; at < end;) {
         const second = endOfKey(bytes, at + ENTRY.keys);
         changes.push(new Removal(TABLE.ephemeral, bytes, at + ENTRY.keys), new Removal(TABLE.node, bytes, second));
         at = endOfKey(bytes, second);

@@ -51,7 +51,7 @@ describe.each([
     );
     expect(time.ms).toBeLessThan(40);
     const steps = answerInTurns(opcode, frameOf(opcode), tree, reader, CONFIG);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const beganMs = time.ms;
       isDone = steps.next().done === true;
       expect(time.ms - beganMs).toBeLessThanOrEqual(3);

@@ -97,7 +97,7 @@ export class Memtable {
   private search(key: Uint8Array): number {
     const length = setProbe(key);
     let low = 0;
-    for (let high = this.count; low < high; ) {
+    for (let high = this.count; low < high;) {
       const middle = (low + high) >>> 1;
       const order = this.compareToProbe(middle, length);
       if (order === 0) return middle;

@@ -48,7 +48,7 @@ export class Scanner {
     visit: Visit,
   ): Generator<undefined, void> {
     let left = limit;
-    for (let next: Uint8Array | undefined = from; next !== undefined; ) {
+    for (let next: Uint8Array | undefined = from; next !== undefined;) {
       const beganMs = this.clock() - this.spentMs;
       const onSkipped = (key: Uint8Array): boolean => {
         this.skipped++;

@@ -70,7 +70,7 @@ async function run(
   const snapshot = state.snapshot.bind(state);
   slowed(state).snapshot = () => slowed(snapshot());
   const steps = work(member);
-  for (let longestMs = 0, skippedMax = 0; ; ) {
+  for (let longestMs = 0, skippedMax = 0; ;) {
     const beganMs = nowMs;
     const skippedBefore = skipped;
     const { done, value } = steps.next();
@@ -219,7 +219,7 @@ describe("on a slow disk", () => {
       });
     const listed: string[] = [];
     let skippedMax = 0;
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const record = recordOf((out) => {
         out.bool(false);
         encodeNamePage(out, { after: listed.at(-1) ?? "", limit: 1000 });

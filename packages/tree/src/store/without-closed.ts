@@ -57,7 +57,7 @@ export class WithoutClosed implements StateReader {
   private scanShown(range: KeyRange, visit: Visit): void {
     const { to, onSkipped } = range;
     let left = range.limit ?? Number.POSITIVE_INFINITY;
-    for (let from: Uint8Array | undefined = range.from; from !== undefined && left > 0; ) {
+    for (let from: Uint8Array | undefined = range.from; from !== undefined && left > 0;) {
       let first = "";
       let rows = 0;
       const part = { from, to, onSkipped };

@@ -38,7 +38,7 @@ export class Lookup {
     }
     const values: Buffer[] = [];
     const run = { start: this.#startFor(key), end: this.#spool.length };
-    for (const reader = new RunReader(this.#spool, run, BLOCK_BYTES); reader.next() && reader.key <= key; ) {
+    for (const reader = new RunReader(this.#spool, run, BLOCK_BYTES); reader.next() && reader.key <= key;) {
       if (reader.key !== key) continue;
       values.push(reader.value());
       this.#cacheBytes += reader.bytes;
@@ -52,7 +52,7 @@ export class Lookup {
   /** The start of the last block that begins with a lesser key. */
   #startFor(key: string): number {
     let low = 0;
-    for (let high = this.#firstKeys.length; high - low > 1; ) {
+    for (let high = this.#firstKeys.length; high - low > 1;) {
       const middle = (low + high) >>> 1;
       if ((this.#firstKeys[middle] as string) < key) low = middle;
       else high = middle;

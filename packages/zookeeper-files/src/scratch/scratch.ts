@@ -94,7 +94,7 @@ export class Spool {
       this.#memory.copy(into, 0, position, position + into.length);
       return;
     }
-    for (let at = 0; at < into.length; ) {
+    for (let at = 0; at < into.length;) {
       const count = readSync(this.#file, into, at, into.length - at, position + at);
       if (count === 0) throw new Error(`a temporary file in ${this.#scratch.directory} was truncated`);
       at += count;
@@ -116,5 +116,5 @@ function freeBytesOfDisk(directory: string): number {
 }
 
 function writeAll(file: number, bytes: Uint8Array, position: number): void {
-  for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, position + at);
+  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, position + at);
 }

@@ -13,15 +13,7 @@ import type { RecipesState } from "./recipes.ts";
 import type { Znode } from "./tree.ts";
 
 export type Kind =
-  | "folders"
-  | "alone"
-  | "replaced"
-  | "backups"
-  | "histories"
-  | "encrypted"
-  | "zookeeper"
-  | "tree"
-  | Takeover;
+  "folders" | "alone" | "replaced" | "backups" | "histories" | "encrypted" | "zookeeper" | "tree" | Takeover;
 type Takeover = "taken" | "rolled" | "following";
 
 export interface Header {

@@ -70,7 +70,7 @@ async function hashOf(path: string): Promise<string> {
   await using file = await open(path);
   const hash = createHash("sha256");
   const buffer = Buffer.allocUnsafe(ZEROS.length);
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const block = buffer.subarray(0, (await file.read(buffer, 0, buffer.length, offset)).bytesRead);
     if (block.length === 0) return hash.digest("hex");
     if (!block.equals(ZEROS)) hash.update(`${offset}:`).update(block);

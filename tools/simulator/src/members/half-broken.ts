@@ -27,7 +27,7 @@ function lostReports(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
   const member = chance.between(1, plan.voters - 1);
   const faultsMs = 8000;
   const faults: MemberFault[] = [];
-  for (let atMs = START_MS; atMs < faultsMs; ) {
+  for (let atMs = START_MS; atMs < faultsMs;) {
     const ms = chance.between(900, 1800);
     faults.push({ atMs, kind: "connection", member, peer: 0, action: "stall", plane: "control", afterMessages: 0, ms });
     faults.push({ atMs: atMs + ms - 1, kind: "flap", member, peer: 0, ms: 0 });

@@ -40,7 +40,7 @@ export class SectorDisk {
     for (const { inode, bytes, position } of this.writes) {
       const share = chance.unit();
       const outcomes = new Set<boolean>();
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const end = Math.min(bytes.length, at + SECTOR_BYTES - ((position + at) % SECTOR_BYTES));
         const isKept = chance.happens(share);
         if (isKept) land({ inode, bytes: bytes.subarray(at, end), position: position + at });

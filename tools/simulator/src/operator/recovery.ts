@@ -27,8 +27,7 @@ function withData(world: Machines, machines: readonly Machine[], isWanted: (clus
 
 /** A disk to back up and restore, or a function that restores some backup to a disk with this id. */
 type Source =
-  | MemoryDisk
-  | ((sid: number, nonce: number, how: RestoreOptions & { afterMs: number }) => Promise<MemoryDisk>);
+  MemoryDisk | ((sid: number, nonce: number, how: RestoreOptions & { afterMs: number }) => Promise<MemoryDisk>);
 
 /**
  * Restores `source` on a machine, which stays down. The command announces the loss of every write that `source` lacks.

@@ -66,7 +66,7 @@ export class Operator {
       host.zooKeeper.kill("its image is replaced");
       yield world.restartDelay();
       host.serve();
-      for (const endMs = world.now + READY_MS; host.member === undefined && world.now < endMs; ) yield 500;
+      for (const endMs = world.now + READY_MS; host.member === undefined && world.now < endMs;) yield 500;
       if (hosts.every(({ record }) => record?.stage !== "taken")) return;
       yield dice.around(2000);
     }

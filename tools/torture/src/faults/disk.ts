@@ -137,7 +137,7 @@ export async function fillLeadersDisk(injection: Injection): Promise<Active> {
   const { context, ensemble, voters, leader, on } = injection;
   const server = context.smallDisk ?? 0;
   const until = performance.now() + SERVES_TIMEOUT_MS;
-  for (let leads = leader; leads !== server && performance.now() < until; ) {
+  for (let leads = leader; leads !== server && performance.now() < until;) {
     await ensemble.kill(leads);
     await sleep(POLL_MS);
     ensemble.start(leads);

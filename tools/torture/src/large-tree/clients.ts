@@ -84,7 +84,7 @@ export const kindsOf = (watches: number): Readonly<Record<string, Kind>> => ({
 export async function use(port: number, kind: Kind, parents: number, chance: Stream, ms: number): Promise<number[]> {
   const client = await open(port);
   const latencies: number[] = [];
-  for (const untilMs = performance.now() + ms; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + ms; performance.now() < untilMs;) {
     const beganMs = performance.now();
     await kind.run(client, () => pathOf(chance.below(parents), chance.below(CHILDREN)));
     latencies.push(performance.now() - beganMs);

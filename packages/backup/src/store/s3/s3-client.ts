@@ -109,7 +109,7 @@ export class BucketClient {
     const own = how.isCleanup === true ? undefined : this.#options.signal;
     const abortSignal = AbortSignal.any([how.signal, own].filter((one) => one !== undefined));
     const isConditional = "IfNoneMatch" in input;
-    for (let renewals = 0; ; ) {
+    for (let renewals = 0; ;) {
       abortSignal.throwIfAborted();
       const hadConditions = this.#hasConditions;
       const fields = { ...input, Bucket: this.#options.bucket, ...(!hadConditions && { IfNoneMatch: undefined }) };

@@ -127,7 +127,7 @@ class S3Bucket implements ObjectStore {
       /<\/ListBucket\w*>/.test(xml) && !(IsTruncated === true && tokens.has(NextContinuationToken));
     const incomplete = "returned an incomplete listing. It must be an S3 server that supports ListObjectsV2";
     const query = { Prefix: prefix, Delimiter: "/", MaxKeys: this.#options.listedAtOnce };
-    for (let token: string | undefined; ; ) {
+    for (let token: string | undefined; ;) {
       const page = await this.#send("list", { ...query, ContinuationToken: token }, { isComplete, incomplete });
       for (const { Key = "", Size } of page.Contents ?? []) {
         if (Key !== prefix && Key.startsWith(prefix))
@@ -276,7 +276,7 @@ class S3Bucket implements ObjectStore {
   /** When an upload got its last part. 0 if it never got one. */
   async #lastPartMs(upload: Input<"parts">): Promise<number> {
     let lastMs = 0;
-    for (let marker = 0; ; ) {
+    for (let marker = 0; ;) {
       const page = await this.#send("parts", { ...upload, PartNumberMarker: `${marker}` }).catch(unless(404));
       for (const { LastModified = 0 } of page?.Parts ?? []) lastMs = Math.max(lastMs, Number(LastModified));
       const next = Number(page?.NextPartNumberMarker);
@@ -303,7 +303,7 @@ async function* inParts(bytes: AsyncIterable<Uint8Array>, partBytes: number): As
   const part = Buffer.allocUnsafe(partBytes);
   let length = 0;
   for await (const chunk of bytes) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (length === partBytes) {
         yield { bytes: part, isLast: false };
         length = 0;

@@ -87,7 +87,7 @@ export function firstPathOf(frame: Buffer): string | undefined {
     if (opcode === OpCode.multi || opcode === OpCode.multiRead) input.skip(9);
     else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
       input.skip(8);
-      for (let lists = 5; input.int() === 0; ) {
+      for (let lists = 5; input.int() === 0;) {
         if (--lists === 0) return undefined;
       }
     } else if (input.remaining === 0 || kindOf(kinOf(opcode)) === "identity") return undefined;

@@ -359,7 +359,7 @@ export class Outbox implements ReplyParts {
 
   private consume(bytes: number): void {
     const { queue, memory } = this;
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const part = queue.peek() as QueuedPart;
       const taken = Math.min(left, part.bytes.length);
       left -= taken;

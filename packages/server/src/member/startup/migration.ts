@@ -139,7 +139,7 @@ export function formatOfFirst(first: EpochRow): number | undefined {
 /** The formats that entries from this index on put in force. */
 async function formatsLogged({ log }: StorageEngine, index: number): Promise<number[]> {
   const formats: number[] = [];
-  for (let from = Math.max(index, log.firstIndex); from <= log.last.index; ) {
+  for (let from = Math.max(index, log.firstIndex); from <= log.last.index;) {
     const entries = await log.read(from, READ);
     for (const { kind, payload } of entries) {
       if (kind !== ENTRY.transaction || payload.length >= FORMAT_ENTRY_BYTES_MAX) continue;

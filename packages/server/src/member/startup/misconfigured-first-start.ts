@@ -79,7 +79,7 @@ interface Traces {
 async function tracesUnlessWritten({ log }: StorageEngine, tree: Tree): Promise<Traces | undefined> {
   const sessions = new Set(tree.sessions.keys());
   let hadLines = recordedMembers(tree).length > 0;
-  for (let from = tree.applied.index + 1; from <= log.last.index; ) {
+  for (let from = tree.applied.index + 1; from <= log.last.index;) {
     const entries = await log.read(from, READ);
     from += entries.length;
     for (const { kind, payload } of entries) {

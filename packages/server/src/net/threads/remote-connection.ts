@@ -122,7 +122,7 @@ export class RemoteConnection implements ClientTransport {
     const { link } = this;
     let at = 0;
     link.beginChunk();
-    for (let goesOn = true; goesOn && at < frames.length; ) {
+    for (let goesOn = true; goesOn && at < frames.length;) {
       const start = at + LENGTH_BYTES;
       at = start + intAt(frames, at);
       goesOn = link.frame(frames, start, at);

@@ -45,7 +45,7 @@ export class ReplyArena {
     // This chunk's own stores must not overwrite a block that it refers to.
     const oldest = this.position + STORED_BYTES_MAX - this.size;
     let start = skipped;
-    for (let index = 0; chunk.bytes < bytesMax && chunk.ranges.length < 2 * RANGES_MAX; ) {
+    for (let index = 0; chunk.bytes < bytesMax && chunk.ranges.length < 2 * RANGES_MAX;) {
       const part = parts.at(index);
       if (part === undefined) break;
       const { bytes, isShared } = part;

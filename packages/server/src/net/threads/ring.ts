@@ -134,7 +134,7 @@ function recordBytesOf(payloadBytes: number): number {
 export function copyBytes(source: Buffer, start: number, end: number, target: Buffer, at: number): void {
   if (end - start > LOOPED_BYTES_MAX) target.fill(source.subarray(start, end), at, at + end - start);
   else {
-    for (let from = start, to = at; from < end; ) target[to++] = source[from++] as number;
+    for (let from = start, to = at; from < end;) target[to++] = source[from++] as number;
   }
 }
 
