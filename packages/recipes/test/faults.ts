@@ -4,6 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@rookery/client";
 import type { TestGate } from "@rookery/server/testing";
 import type { Stream } from "@rookery/stage/chance";
+import { vi } from "vitest";
+import { SessionTrust } from "../src/support/session-trust.ts";
 import { OPCODE, type RecipeServer } from "./world.ts";
 
 const OPCODES = Object.values(OPCODE);
@@ -11,6 +13,8 @@ const OPCODES = Object.values(OPCODE);
 const PAUSE_MS = 250;
 /** The longest network silence, in milliseconds. It is too short to expire a session. */
 const SILENCE_MS = 60;
+/** How long the client of an expired session cannot reconnect, in milliseconds. */
+const LATE_MS = 200;
 
 /** Injects faults until the signal is aborted, and then heals them all. */
 export async function injectFaults(
@@ -60,8 +64,8 @@ function loseReply(server: RecipeServer, { sessionId }: Client, opcode: number):
 }
 
 /**
- * Expires the session as servers do for a client that has long been silent: the client learns of it only when it
- * reconnects.
+ * Expires the session as servers do for a client that has long been silent: its leases have run out before, and it
+ * learns of the expiry only when it reconnects. Meanwhile the others take over.
  */
 async function endSession(server: RecipeServer, client: Client): Promise<void> {
   const { sessionId } = client;
@@ -69,6 +73,15 @@ async function endSession(server: RecipeServer, client: Client): Promise<void> {
   server.refuseConnections(true);
   await server.dropConnections({ session: sessionId });
   while ((client.state as string) === "connected") await sleep(1);
+  runOutLeases(client);
   await server.expireSession(sessionId);
+  await sleep(LATE_MS);
   server.refuseConnections(false);
+}
+
+/** A lease outlasts a lost connection. Waiting for its end would leave no time for other faults. */
+function runOutLeases(client: Client): void {
+  const timeout = vi.spyOn(client, "sessionTimeoutMs", "get").mockReturnValue(Number.EPSILON);
+  SessionTrust.of(client).checkClock();
+  timeout.mockRestore();
 }
