@@ -146,6 +146,7 @@ describe("a vote that finds no quorum on either side", () => {
     ]);
   }
 
+  // kills mutation: stay-long-on-new-side
   it("every third stay on the new side outlasts one on the side that served last", () => {
     expect(staysOf(agentWith({ order: "go" }), "go", 4)).toEqual([30, 60, 30, 60, 90, 60, 30, 60]);
     expect(staysOf(agentWith({ order: "go" }), "return", 4)).toEqual([60, 30, 60, 30, 60, 90, 60, 30]);
