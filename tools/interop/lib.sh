@@ -267,7 +267,7 @@ previous_release() { node "$repo/tools/release/src/previous-release.mjs"; }
 
 # Builds the image of the previous release once, for $PREVIOUS_IMAGE. Call it before build_image, whose tag it may take.
 build_previous_image() {
-  local commit node bins clone=$cache/previous-clone
+  local commit node clone=$cache/previous-clone
   commit=$(previous_release)
   export PREVIOUS_IMAGE=localhost/rookery:$commit
   podman image exists "$PREVIOUS_IMAGE" && return
@@ -276,9 +276,10 @@ build_previous_image() {
   git -C "$clone" checkout --quiet "$commit"
   download pnpm --dir "$clone" install --frozen-lockfile --silent
   # The image gets the Node that builds it, and has only the libraries for the one of its Dockerfile.
-  node=$(download npx --yes "node@$(sed -n 's/^FROM .*node:\([0-9]*\).*/\1/p' "$clone/Dockerfile")" -p process.execPath)
-  bins=("${node%/bin/node}"/node_modules/node-linux-*/bin)
-  PATH=${bins[0]}:$PATH repo=$clone build_image
+  node=node-linux-$(node -p process.arch)@$(sed -n 's/^FROM .*node:\([0-9]*\).*/\1/p' "$clone/Dockerfile")
+  mkdir "$clone/temp"
+  (cd "$clone/temp" && download npm pack --silent "$node" >/dev/null && tar -xf node-linux-*.tgz)
+  PATH=$clone/temp/package/bin:$PATH repo=$clone build_image
   podman tag "$IMAGE" "$PREVIOUS_IMAGE"
   rm -rf "$clone"
 }
