@@ -1,5 +1,5 @@
 import { type Client, CoordinationError, connect, type SessionId } from "@rookery/client";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type RecipeServer, startServer } from "../../test/world.ts";
 import { Counter } from "../index.ts";
 import { OnceWriter } from "./exactly-once-write.ts";
@@ -54,6 +54,43 @@ it("an exactly-once write that may have been applied is not resent in another se
   expect((await client.getChildren("/list")).children).toHaveLength(1);
   await add();
   expect((await client.getChildren("/list")).children).toHaveLength(2);
+});
+
+describe.each(["first", "second"])("the %s exactly-once write that is answered with SYSTEM_ERROR", (nth) => {
+  /** @param onServer - What happens before that answer. */
+  async function answered(onServer: (commit: () => Promise<unknown>) => Promise<unknown>): Promise<void> {
+    await client.ensurePath("/marks");
+    const writer = new OnceWriter(client, "/marks", undefined);
+    if (nth === "second") await writer.commit((all) => all.check("/list"), undefined);
+    await writer.commit((all) => {
+      const commit = all.commit.bind(all);
+      all.commit = async () => {
+        await onServer(commit);
+        throw new CoordinationError("SYSTEM_ERROR", "multi: SYSTEMERROR", { outcome: "unknown" });
+      };
+      return all.create("/list/item");
+    }, undefined);
+  }
+
+  it("is not applied if the server has refused it, as with a full disk", async () => {
+    await expect(answered(async () => {})).rejects.toMatchObject({ code: "SYSTEM_ERROR", outcome: "not-applied" });
+  });
+
+  it("succeeds if the server has applied it", async () => {
+    await answered((commit) => commit());
+    expect((await client.getChildren("/list")).children).toEqual(["item"]);
+  });
+
+  it("stays in doubt if the session ends before its marker znode is read", async () => {
+    const answer = answered(async (commit) => {
+      await commit();
+      vi.spyOn(client, "exists").mockImplementationOnce(async () => {
+        vi.spyOn(client, "sessionId", "get").mockReturnValue(77n as SessionId);
+        return undefined;
+      });
+    });
+    await expect(answer).rejects.toMatchObject({ code: "SYSTEM_ERROR", outcome: "unknown" });
+  });
 });
 
 it("exactly-once writes keep the order of their calls, and share one marker znode", async () => {

@@ -20,7 +20,7 @@ import {
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./auto-reset-event.ts";
-import { expectedCodes, hasEnded, isInterruption, withGrace, withLateSignal } from "./calls.ts";
+import { afterSync, expectedCodes, hasEnded, isInterruption, isOutage, withGrace, withLateSignal } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
 import { ABSENT, nextVersion } from "./versions.ts";
 import { abortable } from "./waiting.ts";
@@ -202,6 +202,7 @@ export class OnceWriter {
         } else {
           const isOpen = sentIn !== undefined || (isCoordinationError(error) && error.outcome === "unknown");
           if (!isOpen) throw error;
+          if (sentIn === undefined && isOutage(error)) return await this.judgeByMark(mark, error, inDoubt);
           if (signal !== inDoubt && isCoordinationError(error, "ABORTED")) {
             sentIn = client.sessionId;
             continue;
@@ -211,6 +212,24 @@ export class OnceWriter {
         }
       }
     }
+  }
+
+  /**
+   * A server with a full disk refuses a write with an error that leaves the outcome open. It would refuse a second try
+   * too, but it has finished with the first, so the mark shows the outcome.
+   */
+  private async judgeByMark(mark: Mark, error: unknown, signal: AbortSignal | undefined): Promise<void> {
+    const { client } = this;
+    const { sessionId } = client;
+    const version = await afterSync(client, { signal }, () => client.exists(mark.path, { signal })).then(
+      (stat) => (client.sessionId === sessionId ? (stat?.version ?? ABSENT) : undefined),
+      () => undefined,
+    );
+    if (version === nextVersion(mark.version)) return this.moved(mark);
+    const { code, message } = error as CoordinationError;
+    if (version === mark.version) throw new CoordinationError(code, message, { outcome: "not-applied", cause: error });
+    this.abandon(mark);
+    throw unknownOutcomeError(error);
   }
 
   private begin(mark: Mark): AnyTransaction {
