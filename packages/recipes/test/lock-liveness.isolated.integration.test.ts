@@ -65,15 +65,21 @@ describe("a path that somebody tidies", () => {
     }));
 
   it("the client creates parents again that are deleted at once", () =>
-    inVirtualTime(SEED, async ({ client }) => {
+    inVirtualTime(SEED, async ({ client, sleep }) => {
       const [distant, tidy] = await Promise.all([client(40), client(1)]);
       const tidyOnce = async (path: string) => {
         while ((await tidy.exists(path)) === undefined);
         await tidy.delete(path);
       };
       await Promise.all([distant.create("/a/b", "", { parents: true }), tidyOnce("/a")]);
-      await Promise.all([distant.ensurePath("/c/d"), tidyOnce("/c")]);
-      expect(await Promise.all([tidy.exists("/a/b"), tidy.exists("/c/d")])).not.toContain(undefined);
+      expect(await tidy.exists("/a/b")).toBeDefined();
+      // The missing levels are created together, so only one that existed before can go meanwhile.
+      for (let ms = 0; ms < 400; ms += 10) {
+        await tidy.create(`/${ms}`);
+        const tidied = sleep(ms).then(() => tidy.delete(`/${ms}`));
+        await Promise.all([distant.ensurePath(`/${ms}/c/d`), Promise.allSettled([tidied])]);
+        expect(await tidy.exists(`/${ms}/c/d`)).toBeDefined();
+      }
     }));
 });
 
