@@ -68,8 +68,8 @@ export class IdGenerator {
     const { previous, value } = await new Recovery(this.client, report, { isStarted: true }).run(
       undefined,
       () => this.counter.add(this.blockSize),
-      // The block may have been reserved, but its range is unknown. Skip it.
-      (error) => isCoordinationError(error) && error.outcome === "unknown",
+      // A block that may have been reserved is skipped, since its range is unknown. A full disk is waited out.
+      (error) => isCoordinationError(error) && (error.outcome === "unknown" || error.code === "SYSTEM_ERROR"),
     );
     this.given = previous;
     this.reserved = value;

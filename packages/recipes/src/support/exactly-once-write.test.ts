@@ -1,7 +1,7 @@
 import { type Client, CoordinationError, connect, type SessionId } from "@rookery/client";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type RecipeServer, startServer } from "../../test/world.ts";
-import { Counter } from "../index.ts";
+import { Counter, IdGenerator } from "../index.ts";
 import { OnceWriter } from "./exactly-once-write.ts";
 
 let server: RecipeServer;
@@ -76,6 +76,12 @@ describe.each(["first", "second"])("the %s exactly-once write that is answered w
     await expect(answered(async () => {})).rejects.toMatchObject({ code: "SYSTEM_ERROR", outcome: "not-applied" });
   });
 
+  it("is not applied either if the connection breaks while its marker znode is read", async () => {
+    const lost = new CoordinationError("CONNECTION_LOSS", "lost");
+    const answer = answered(async () => vi.spyOn(client, "exists").mockRejectedValueOnce(lost));
+    await expect(answer).rejects.toMatchObject({ code: "SYSTEM_ERROR", outcome: "not-applied" });
+  });
+
   it("succeeds if the server has applied it", async () => {
     await answered((commit) => commit());
     expect((await client.getChildren("/list")).children).toEqual(["item"]);
@@ -91,6 +97,16 @@ describe.each(["first", "second"])("the %s exactly-once write that is answered w
     });
     await expect(answer).rejects.toMatchObject({ code: "SYSTEM_ERROR", outcome: "unknown" });
   });
+});
+
+it("an id generator waits until a full disk takes its write, and skips no id", async () => {
+  const warning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warning.mockRestore());
+  const refused = client.transaction();
+  refused.commit = () => Promise.reject(new CoordinationError("SYSTEM_ERROR", "full", { outcome: "unknown" }));
+  vi.spyOn(client, "transaction").mockReturnValueOnce(refused);
+  expect(await new IdGenerator(client, "/ids").next()).toBe(1n);
+  expect(warning).toHaveBeenCalledOnce();
 });
 
 it("exactly-once writes keep the order of their calls, and share one marker znode", async () => {

@@ -20,7 +20,7 @@ import {
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./auto-reset-event.ts";
-import { afterSync, expectedCodes, hasEnded, isInterruption, isOutage, withGrace, withLateSignal } from "./calls.ts";
+import { expectedCodes, hasEnded, isInterruption, upToDate, withGrace, withLateSignal } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
 import { ABSENT, nextVersion } from "./versions.ts";
 import { abortable } from "./waiting.ts";
@@ -202,7 +202,8 @@ export class OnceWriter {
         } else {
           const isOpen = sentIn !== undefined || (isCoordinationError(error) && error.outcome === "unknown");
           if (!isOpen) throw error;
-          if (sentIn === undefined && isOutage(error)) return await this.judgeByMark(mark, error, inDoubt);
+          if (sentIn === undefined && isCoordinationError(error, "SYSTEM_ERROR"))
+            return await this.judgeByMark(mark, error, inDoubt);
           if (signal !== inDoubt && isCoordinationError(error, "ABORTED")) {
             sentIn = client.sessionId;
             continue;
@@ -215,19 +216,19 @@ export class OnceWriter {
   }
 
   /**
-   * A server with a full disk refuses a write with an error that leaves the outcome open. It would refuse a second try
-   * too, but it has finished with the first, so the mark shows the outcome.
+   * `SYSTEM_ERROR`, with which a server refuses writes while its disk is full, has the outcome `unknown`. A second try
+   * would be refused too. But the server has finished with the first, so the mark shows whether it was applied.
    */
-  private async judgeByMark(mark: Mark, error: unknown, signal: AbortSignal | undefined): Promise<void> {
+  private async judgeByMark(mark: Mark, error: CoordinationError, signal: AbortSignal | undefined): Promise<void> {
     const { client } = this;
     const { sessionId } = client;
-    const version = await afterSync(client, { signal }, () => client.exists(mark.path, { signal })).then(
+    const version = await upToDate(client, signal, () => client.exists(mark.path, { signal })).then(
       (stat) => (client.sessionId === sessionId ? (stat?.version ?? ABSENT) : undefined),
       () => undefined,
     );
     if (version === nextVersion(mark.version)) return this.moved(mark);
-    const { code, message } = error as CoordinationError;
-    if (version === mark.version) throw new CoordinationError(code, message, { outcome: "not-applied", cause: error });
+    if (version === mark.version)
+      throw new CoordinationError(error.code, error.message, { outcome: "not-applied", cause: error });
     this.abandon(mark);
     throw unknownOutcomeError(error);
   }
