@@ -13,8 +13,8 @@ const OPCODES = Object.values(OPCODE);
 const PAUSE_MS = 250;
 /** The longest network silence, in milliseconds. It is too short to expire a session. */
 const SILENCE_MS = 60;
-/** How long the client of an expired session cannot reconnect, in milliseconds. */
-const LATE_MS = 200;
+/** The longest time after an expiry in which no client can reconnect, in milliseconds. */
+const LATE_MS = 300;
 
 /** Injects faults until the signal is aborted, and then heals them all. */
 export async function injectFaults(
@@ -28,7 +28,7 @@ export async function injectFaults(
     () => cut(server, chance.one(clients)),
     () => loseReply(server, chance.one(clients), chance.one(OPCODES)),
     () => loseReply(server, chance.one(clients), chance.one(OPCODES)),
-    () => endSession(server, chance.one(clients)),
+    () => endSession(server, chance.one(clients), chance.one([0, LATE_MS])),
     async () => {
       server.pause();
       await sleep(chance.unit() * SILENCE_MS);
@@ -65,9 +65,9 @@ function loseReply(server: RecipeServer, { sessionId }: Client, opcode: number):
 
 /**
  * Expires the session as servers do for a client that has long been silent: its leases have run out before, and it
- * learns of the expiry only when it reconnects. Meanwhile the others take over.
+ * learns of the expiry only when it reconnects. For `lateMs` before that, the connected clients take over.
  */
-async function endSession(server: RecipeServer, client: Client): Promise<void> {
+async function endSession(server: RecipeServer, client: Client, lateMs: number): Promise<void> {
   const { sessionId } = client;
   if (client.state !== "connected" || sessionId === 0n) return;
   server.refuseConnections(true);
@@ -75,7 +75,7 @@ async function endSession(server: RecipeServer, client: Client): Promise<void> {
   while ((client.state as string) === "connected") await sleep(1);
   runOutLeases(client);
   await server.expireSession(sessionId);
-  await sleep(LATE_MS);
+  await sleep(lateMs);
   server.refuseConnections(false);
 }
 

@@ -74,12 +74,16 @@ describe("a path that somebody tidies", () => {
       await Promise.all([distant.create("/a/b", "", { parents: true }), tidyOnce("/a")]);
       expect(await tidy.exists("/a/b")).toBeDefined();
       // The missing levels are created together, so only one that existed before can go meanwhile.
+      const deletes = new Set<string>();
       for (let ms = 0; ms < 400; ms += 10) {
         await tidy.create(`/${ms}`);
         const tidied = sleep(ms).then(() => tidy.delete(`/${ms}`));
-        await Promise.all([distant.ensurePath(`/${ms}/c/d`), Promise.allSettled([tidied])]);
+        const [, [{ status }]] = await Promise.all([distant.ensurePath(`/${ms}/c/d`), Promise.allSettled([tidied])]);
+        deletes.add(status);
         expect(await tidy.exists(`/${ms}/c/d`)).toBeDefined();
       }
+      // The first delete came before the call's writes and the last after them, so others came in between.
+      expect([...deletes]).toEqual(["fulfilled", "rejected"]);
     }));
 });
 

@@ -238,8 +238,8 @@ async function runOnce<Client extends FaultClient, Result, Prepared>(
     expired.add(id);
     await server.expireSession(id);
   };
-  /** The tree just before the fault `expiry` ended a session, by that session. */
-  const beforeExpiry = new Map<bigint, Tree>();
+  /** Set if the call has succeeded without waiting for the step of an `expiry`. That fault then came after the call. */
+  let beforeExpiry: Tree | undefined;
   let told: PromiseSettledResult<Result> | undefined;
 
   function startRival(prepared: Prepared): Promise<PromiseSettledResult<unknown>> {
@@ -253,7 +253,10 @@ async function runOnce<Client extends FaultClient, Result, Prepared>(
     if (fault === "rival") return untilDoneOrWaiting(startRival(prepared), rival as Client);
     const { sessionId } = client;
     if (fault !== "disconnect") await step.forward();
-    if (fault === "expiry") beforeExpiry.set(sessionId, await run.tree());
+    if (fault === "expiry") {
+      const tree = await run.tree();
+      if (told?.status === "fulfilled") beforeExpiry = tree;
+    }
     if (fault === "abort") stop.abort();
     else if (fault === "timeout") timeouts.fire(slot);
     else if (fault === "expiry") await expire(sessionId);
@@ -318,9 +321,7 @@ async function runOnce<Client extends FaultClient, Result, Prepared>(
     [told] = await Promise.allSettled([begin(prepared, onStep)]);
     proxy.onStep = () => undefined;
     const sessionAtEnd = client.sessionId;
-    const now = await proxy.holding(() => injecting.then(run.tree));
-    // A call that succeeds in the expired session has not waited for that step, so the expiry came after it.
-    const atEnd = (told.status === "fulfilled" && sessionAtEnd !== 0n && beforeExpiry.get(sessionAtEnd)) || now;
+    const atEnd = await proxy.holding(() => injecting.then(() => beforeExpiry ?? run.tree()));
     await reconnected(client);
     for (const id of proxy.disowned) await expire(id);
     const ending = { told, prepared, before, atEnd, sessionAtEnd };
