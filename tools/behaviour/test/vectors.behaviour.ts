@@ -5,6 +5,7 @@ import type { Client } from "../src/client.ts";
 import { differs } from "../src/differences.ts";
 import { testOn } from "../src/fixtures.ts";
 import { ping, remove } from "../src/requests.ts";
+import { OBSERVES } from "../src/server.ts";
 
 const test = testOn("main");
 
@@ -132,7 +133,8 @@ describe("byte for byte", () => {
 
   test("whether a session's password follows from its id by ZooKeeper's formula", async ({ c }) => {
     const follows = c.session.password.toString("hex") === javaPassword(c.id);
-    expect(follows).toBe(differs("password", { zookeeper: true, rookery: false }));
+    // ZooKeeper may have to resume the sessions of its observer.
+    expect(follows).toBe(differs("password", { zookeeper: true, rookery: OBSERVES }));
   });
 
   test("the formula gives the specification's example", () => {

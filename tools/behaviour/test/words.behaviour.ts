@@ -23,6 +23,18 @@ const bare = testOn("bare");
 
 const hex = (id: bigint) => `0x${BigInt.asUintN(64, id).toString(16)}`;
 
+/** The id that the words show for a session. It is an alias where the password follows from the id. */
+async function shownId(port: number, { id, connection }: Client): Promise<string> {
+  if (!OBSERVES) return hex(id);
+  const mine = lines(await fourLetterWord(port, "cons")).find((line) =>
+    line.includes(`:${connection.socket.localPort}[`),
+  );
+  const alias = BigInt(`${/sid=(\w+)/.exec(`${mine}`)?.[1]}`);
+  expect(hex(alias)).not.toBe(hex(id));
+  expect(alias >> 56n, "the byte that names the server").toBe(BigInt.asUintN(64, id) >> 56n);
+  return hex(alias);
+}
+
 /** Lines of a text that ends in a newline. */
 function lines(text: string): string[] {
   expect(text.endsWith("\n"), "the last line is ended as well").toBe(true);
@@ -147,17 +159,19 @@ describe("four-letter words", () => {
     const text = await settled(server.port, "cons", c);
     expect(text.endsWith("\n\n")).toBe(true);
     const mine = lines(text).find((line) => line.includes(`:${c.connection.socket.localPort}[`)) ?? "";
+    const id = await shownId(server.port, c);
     const fields = new RegExp(
-      `^ /127\\.0\\.0\\.1:\\d+\\[1\\]\\(queued=0,recved=(\\d+),sent=\\1,sid=${hex(c.id)},lop=GETD,est=\\d{13},to=10000,` +
+      `^ /127\\.0\\.0\\.1:\\d+\\[1\\]\\(queued=0,recved=(\\d+),sent=\\1,sid=${id},lop=GETD,est=\\d{13},to=10000,` +
         `lcxid=0x2,lzxid=0x${zxid.toString(16)},lresp=-?\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)$`,
     );
     expect(mine).toMatch(fields);
   });
 
   test("the last operation in cons has its own letters for each kind", async ({ server, c, root }) => {
+    const id = await shownId(server.port, c);
     const lop = async () => {
       const text = await fourLetterWord(server.port, "cons");
-      const mine = text.split("\n").find((line) => line.includes(`sid=${hex(c.id)},`)) ?? "";
+      const mine = text.split("\n").find((line) => line.includes(`sid=${id},`)) ?? "";
       return /lop=(\w+)/.exec(mine)?.[1];
     };
     const seen: Record<string, string | undefined> = {};
@@ -276,16 +290,18 @@ describe("four-letter words", () => {
     const server = await throwaway();
     const client = await Client.open(server.port);
     await client.pipeline(getData("/", true), getChildren("/zookeeper", true));
-    expect(await fourLetterWord(server.port, "wchc")).toBe(`${hex(client.id)}\n\t/\n\n`);
-    expect(await fourLetterWord(server.port, "wchp")).toBe(`/\n\t${hex(client.id)}\n\n`);
+    const id = await shownId(server.port, client);
+    expect(await fourLetterWord(server.port, "wchc")).toBe(`${id}\n\t/\n\n`);
+    expect(await fourLetterWord(server.port, "wchp")).toBe(`/\n\t${id}\n\n`);
     client.abandon();
   });
 
   test("wchp knows persistent watches too", async ({ server, c, root }) => {
     await c.pipeline(addWatch(`${root}/p`, WATCH_MODE.persistent), addWatch(`${root}/r`, WATCH_MODE.recursive));
     const text = await fourLetterWord(server.port, "wchp");
-    expect(text).toContain(`${root}/p\n\t${hex(c.id)}\n`);
-    expect(text).toContain(`${root}/r\n\t${hex(c.id)}\n`);
+    const id = await shownId(server.port, c);
+    expect(text).toContain(`${root}/p\n\t${id}\n`);
+    expect(text).toContain(`${root}/r\n\t${id}\n`);
   });
 
   test.skipIf(OBSERVES)("dump lists sessions, their ephemerals and connections", async ({ server, connect, root }) => {
