@@ -67,7 +67,7 @@ it("keeps the rows of a long list current, and the open znode whose row is out o
   await client.create("/big/item-1902b", "");
   await client.set("/big/item-1901", "x".repeat(77));
   await tree.getByText("item-1902b").waitFor();
-  await tree.getByText("77 bytes").waitFor();
+  await tree.getByText("77 B").waitFor();
 
   await client.create("/big/item-2200b", "");
   await tree.evaluate((list) => list.scrollTo(0, 290 * 24));
