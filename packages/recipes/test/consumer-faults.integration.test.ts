@@ -65,7 +65,6 @@ const rivalTakes = {
   },
 };
 
-// kills mutation: job-interruption
 describe("an interruption", () => {
   survives("a healthy job is done, uses up no attempt, and is counted as no crash", {
     prepare,

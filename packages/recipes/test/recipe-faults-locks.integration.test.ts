@@ -48,6 +48,10 @@ describe("callers keep their order, cost linear bytes and end their tries", { ti
   );
   // kills mutation: later-callers-follow
   it(
+    "callers keep their order and linear cost, and tries end, on a mutex whose waiter's znode is deleted",
+    sample("mutex", "a deleted znode"),
+  );
+  it(
     "callers keep their order and linear cost, and tries end, on a MultiLock whose connection breaks",
     sample("MultiLock", "a broken connection"),
   );

@@ -44,6 +44,7 @@ async function take(queue: BaseQueue<string>, count: number, options: ConsumeOpt
   return seen;
 }
 
+// kills mutation: job-interruption
 describe("an interruption", () => {
   it("an interruption by the consumer's own signal uses up no attempt", async () => {
     const zk = await (await worldOfTest()).client();

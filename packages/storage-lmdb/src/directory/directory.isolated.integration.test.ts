@@ -171,7 +171,6 @@ describe("a directory", () => {
     await expect(openLmdbEngine({ directory, tables, segmentBytes })).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
-  // kills mutation: renew-both-slots
   it("a directory does not go back to the end of an earlier close when a slot of its meta record is corrupt", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     const path = join(directory, "meta");
@@ -186,6 +185,7 @@ describe("a directory", () => {
     }
   });
 
+  // kills mutation: renew-both-slots
   it.for(["acknowledged", "found in one slot alone"])(
     "a directory keeps an epoch that was %s when a slot is corrupt",
     async (how) => {
