@@ -45,10 +45,11 @@ describe("a full disk", () => {
     const rows = numbered(1000, Buffer.alloc(1350));
     await disk.write(rows.slice(0, 680));
     const changes = await disk.append([...rows.slice(680), ...numbered(320, undefined)]);
-    await disk.engine.close();
-    await disk.open({ segmentBytes: MIB / 4, spaceIntervalMs: 0 });
     await disk.engine.log.trim(disk.engine.state.applied.index);
-    disk.takenBytes = disk.freeBytes - 3.75 * MIB;
+    // An open engine makes and removes segments in the background, which would change the space that it is left.
+    await disk.engine.close();
+    disk.takenBytes = disk.freeBytes - 3.5 * MIB;
+    await disk.open({ segmentBytes: MIB / 4, spaceIntervalMs: 0 });
     await disk.commit(changes);
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
   });
