@@ -40,10 +40,16 @@ describe("the published results", () => {
       "ensemble: three servers, 100 writes a second: CPU time per second, ms",
       "ensemble: three servers, idle: CPU time per second, ms",
       "zones: three servers, one writer: CPU time, µs",
+      "tls: one server, unpipelined writes: operations/s",
+      "tls: one server, unpipelined writes: CPU time, µs",
+      "disk: slow disk, full speed: operations/s",
+      "disk: slow disk, full speed: CPU time, µs",
       "fleet: solr: busiest thread, s",
-      "fleet: tls-storm: CPU time, s",
       "fleet: tls-storm: busiest thread, s",
       "fleet: flood-large: requests/s",
+      "fleet: flood-large: CPU time per request, µs",
+      "locks: 2 contenders: handovers/s",
+      "locks: write to watch event: p50, ms",
     ]);
   });
 
