@@ -50,6 +50,8 @@ describe("the published results", () => {
       "fleet: flood-large: CPU time per request, µs",
       "locks: 2 contenders: handovers/s",
       "locks: write to watch event: p50, ms",
+      "node: one semaphore of 50, 64 callers: operations/s",
+      "node: Locks, a new key, 1 caller: operations/s",
     ]);
   });
 
