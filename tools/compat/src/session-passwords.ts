@@ -4,7 +4,7 @@ import { RawClient, SessionExpired } from "@rookery/testkit/client";
 import { until } from "@rookery/testkit/process";
 import { type Context, SESSION_TIMEOUT_MS } from "./context.ts";
 
-type Session = RawClient["session"];
+export type Session = RawClient["session"];
 
 /** In a mixed ensemble, a session that any server opens must move to every other. */
 export async function expectNewSessionsToMove(context: Context, ports: readonly number[]): Promise<void> {
@@ -22,11 +22,14 @@ export async function expectSecretPasswords(context: Context, ports: readonly nu
     // A server may not be connected yet to the one that has restarted last.
     await until(`a secret password on port ${port}`, [], async () => {
       const session = await openSession(port);
-      const guessed = { ...session, password: Buffer.from(sessionPassword(session.id)) };
-      return !(await resumes(port, guessed)) && (await resumes(port, session));
+      return !(await resumes(port, withZooKeepersPassword(session))) && (await resumes(port, session));
     });
   }
   await expectNewSessionsToMove(context, ports);
+}
+
+export function withZooKeepersPassword(session: Session): Session {
+  return { ...session, password: Buffer.from(sessionPassword(session.id)) };
 }
 
 async function openSession(port: number): Promise<Session> {
@@ -35,7 +38,7 @@ async function openSession(port: number): Promise<Session> {
   return client.session;
 }
 
-async function resumes(port: number, session: Session): Promise<boolean> {
+export async function resumes(port: number, session: Session): Promise<boolean> {
   try {
     (await RawClient.openAny([port], { session, timeoutMs: SESSION_TIMEOUT_MS })).drop();
     return true;

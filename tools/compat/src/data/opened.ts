@@ -1,6 +1,8 @@
 /** What must hold for every archive once servers have opened it. */
+import { isDeepStrictEqual } from "node:util";
 import { CreateFlag, ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { Context } from "../context.ts";
+import { resumes, type Session, withZooKeepersPassword } from "../session-passwords.ts";
 import type { Archive, Kind } from "./archive.ts";
 import { create, differences, dump, type Znode } from "./tree.ts";
 
@@ -73,7 +75,7 @@ export class Opened {
         context.report(`reading ${guarded} as ${auth} gives ${reply?.error}, not ${expected}`);
     }
     for (const { id, password, timeoutMs } of archive.sessions ?? []) {
-      const session = { id: BigInt(id), password: Buffer.from(password, "hex") };
+      const session = await this.#storedSession(port, { id: BigInt(id), password: Buffer.from(password, "hex") });
       const owner = await context.client(port, { auth: null, session, timeoutMs });
       if (owner.timeoutMs !== timeoutMs)
         context.report(`session ${id} has a timeout of ${owner.timeoutMs} ms, had ${timeoutMs}`);
@@ -89,6 +91,15 @@ export class Opened {
       const created = await create(client, prefix, "", CreateFlag.PERSISTENT_SEQUENTIAL);
       if (created !== next) context.report(`the next sequential znode is ${created}, not ${next}`);
     }
+  }
+
+  /** ZooKeeper's files have no place for a secret password, so an exported session has ZooKeeper's password alone. */
+  async #storedSession(port: number, session: Session): Promise<Session> {
+    if (this.archive.kind !== "zookeeper") return session;
+    const exported = withZooKeepersPassword(session);
+    if (!isDeepStrictEqual(exported, session) && (await resumes(port, session)))
+      this.context.report(`session ${session.id} has kept its secret password through an export`);
+    return exported;
   }
 
   async #dump(port: number): Promise<Znode[]> {
