@@ -161,7 +161,6 @@ export class BucketClient {
       credentials = () => credentialsOf(this.#profile, this.#region, signal),
     } = this.#options;
     const settings = s3SettingsOf(this.#profile, this.#options);
-    const customFetch = fetch && ((request: Request) => fetch(request, { redirect: "manual", signal: request.signal }));
     return new S3Client({
       ...settings,
       profile: this.#profile.name,
@@ -173,9 +172,7 @@ export class BucketClient {
       useArnRegion: false,
       disableS3ExpressSessionAuth: false,
       retryStrategy: new ConfiguredRetryStrategy(settings.maxAttempts, (retry) => backoffMs(retry - 1, retryDelayMs)),
-      requestHandler: customFetch
-        ? new FetchHttpHandler({ customFetch: customFetch as typeof globalThis.fetch })
-        : requestHandlerOf(this.#profile),
+      requestHandler: fetch ? fetchHandlerOf(fetch) : requestHandlerOf(this.#profile),
       // Many vendors reject the SDK's newer checksums, and proxies mishandle `Expect`.
       requestChecksumCalculation: "WHEN_REQUIRED",
       responseChecksumValidation: "WHEN_REQUIRED",
@@ -228,4 +225,13 @@ export class BucketClient {
     );
     return command;
   }
+}
+
+function fetchHandlerOf(fetch: NonNullable<S3Options["fetch"]>): FetchHttpHandler {
+  const customFetch = (request: Request) => {
+    // `fetch` sets this header itself. That of Node 20 adds it to ours, and undici 7 refuses the two values.
+    request.headers.delete("content-length");
+    return fetch(request, { redirect: "manual", signal: request.signal });
+  };
+  return new FetchHttpHandler({ customFetch: customFetch as typeof globalThis.fetch });
 }

@@ -189,3 +189,23 @@ describe.each([false, true])("an S3 bucket with useAwsSettings: %s", (useAwsSett
     await expect(bytesOf(store.read("a"))).rejects.toThrow("enough");
   });
 });
+
+it("leaves Content-Length to fetch, and sends the length that it has signed", async () => {
+  const given: (string | null)[] = [];
+  let sent: IncomingMessage["headers"] = {};
+  const { store } = await bucketOn(
+    ({ method, headers }, answer) => {
+      if (method === "PUT") sent = headers;
+      answer.writeHead(method === "HEAD" ? 404 : 200).end("data");
+    },
+    {
+      fetch(request, init) {
+        if (request.method === "PUT") given.push(request.headers.get("content-length"));
+        return fetch(request, init);
+      },
+    },
+  );
+  await store.write("a", one("data"));
+  expect(given).toEqual([null]);
+  expect(sent).toMatchObject({ "content-length": "4", authorization: expect.stringContaining(";content-length;") });
+});
